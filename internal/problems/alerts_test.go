@@ -1,4 +1,4 @@
-package problems
+package problems_test
 
 import (
 	"errors"
@@ -11,6 +11,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
 )
 
 // nineBrokers returns a cluster in which some brokers are down. Each partition has three replicas.
@@ -103,7 +105,7 @@ func TestOneFaultOneAlert(t *testing.T) {
 		},
 	} {
 		for _, restarts := range []bool{false, true} {
-			ps := &Tracker{Table: c.table}
+			ps := &problems.Tracker{Table: c.table}
 			for i, step := range c.steps {
 				var s *cluster.Snapshot
 				for n := range 15 {
@@ -111,7 +113,7 @@ func TestOneFaultOneAlert(t *testing.T) {
 					s.Problems, _, _ = ps.Update(s)
 					if restarts && n%4 == 0 {
 						saved := ps.Save(s)
-						ps = &Tracker{Table: c.table}
+						ps = &problems.Tracker{Table: c.table}
 						ps.Restore(saved, s.Finished.Add(minute))
 					}
 				}
@@ -125,7 +127,7 @@ func TestOneFaultOneAlert(t *testing.T) {
 
 // TestAlertsOfEarlierReleases checks that an upgrade does not start an alert again.
 func TestAlertsOfEarlierReleases(t *testing.T) {
-	ps := Tracker{}
+	ps := problems.Tracker{}
 	ps.Restore(lifecycle.Saved{At: clustertest.T0, Problems: []cluster.Problem{
 		{Key: cluster.BrokerKey(1), Alert: "KafkaBrokerDown", Severity: cluster.SeverityWarning, Since: clustertest.T0.Add(-time.Hour)},
 		{Key: cluster.GroupKey("a b"), Alert: "KafkaConsumerGroupLagging", Severity: cluster.SeverityWarning, Since: clustertest.T0.Add(-time.Hour)},
@@ -138,7 +140,7 @@ func TestAlertsOfEarlierReleases(t *testing.T) {
 
 // TestClockSetBack checks that a problem fires in time, although it seemed to begin in the future.
 func TestClockSetBack(t *testing.T) {
-	ps := Tracker{}
+	ps := problems.Tracker{}
 	ps.Update(nineBrokers(365*24*time.Hour, 1, 1))
 	for _, c := range []struct {
 		at   time.Duration
@@ -162,7 +164,7 @@ func TestSeverities(t *testing.T) {
 		a := table["KafkaBrokerDown"]
 		a.Severity = severity
 		table[a.Name] = a
-		ps := Tracker{Table: table}
+		ps := problems.Tracker{Table: table}
 		s := nineBrokers(0, 1, 1)
 		s.Problems, _, _ = ps.Update(s)
 		clustertest.Equal(t, "verdict with severity "+severity, s.Verdict(), want)
@@ -177,7 +179,7 @@ func TestManyBrokersAreMoreThanTenth(t *testing.T) {
 		}
 		states := "down down" + strings.Repeat(" up", brokers-2)
 		s := clustertest.NewSnapshot(0, clustertest.Partitions(partitions...), clustertest.Brokers(states)...)
-		if got := findProblem(s, cluster.KeyBrokersDown) != nil; got != want {
+		if got := problemstest.Find(s, cluster.KeyBrokersDown) != nil; got != want {
 			t.Errorf("2 of %d brokers are down: many %t", brokers, got)
 		}
 	}

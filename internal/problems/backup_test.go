@@ -1,4 +1,4 @@
-package problems
+package problems_test
 
 import (
 	"encoding/json"
@@ -10,6 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // withLastCopy returns a cluster in which broker 2 is down.
@@ -20,7 +21,7 @@ func withLastCopy(holder int32) *cluster.Snapshot {
 }
 
 func TestBackupComesFirst(t *testing.T) {
-	var tracker Tracker
+	var tracker problems.Tracker
 	beginsWithBackup := func(s *cluster.Snapshot) bool {
 		current, _, _ := tracker.Update(s)
 		i := slices.IndexFunc(current, func(p cluster.Problem) bool { return p.Key == cluster.BrokerKey(2) })

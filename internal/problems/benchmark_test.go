@@ -1,4 +1,4 @@
-package problems
+package problems_test
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // largeCluster has 300 brokers in three racks, and 20,000 topics of ten partitions.
@@ -50,7 +51,7 @@ func BenchmarkProblems(b *testing.B) {
 		"silent topics":  &silent,
 	} {
 		b.Run(name, func(b *testing.B) {
-			var tracker Tracker
+			var tracker problems.Tracker
 			for b.Loop() {
 				tracker.Update(s)
 			}

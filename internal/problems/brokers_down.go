@@ -7,74 +7,76 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/problems/explain"
 	"github.com/evenkeel/evenkeel/internal/risks"
 )
 
-func (d *detector) addBrokerDown(b *cluster.Broker) {
-	p := finding{Problem: cluster.Problem{
-		Key: cluster.BrokerKey(b.ID), Rank: rankBrokerDown, Alert: alert.BrokerDown.Name,
+func addBrokerDown(d *detect.Detector, b *cluster.Broker) {
+	p := detect.Finding{Problem: cluster.Problem{
+		Key: cluster.BrokerKey(b.ID), Rank: detect.RankBrokerDown, Alert: alert.BrokerDown.Name,
 		Text:   b.Name() + " is down",
 		Advice: advice.Do("start broker", "Start broker %d. If it does not start, check its log (server.log).", b.ID),
 	}}
-	p.because("it is not registered", cluster.ClaimUnregistered)
+	p.Because("it is not registered", cluster.ClaimUnregistered)
 	if b.Status() == cluster.BrokerFenced {
-		p.because("the controller has fenced the broker after a shutdown or missed heartbeats", cluster.ClaimUnregistered)
+		p.Because("the controller has fenced the broker after a shutdown or missed heartbeats", cluster.ClaimUnregistered)
 	}
-	switch heir := d.heirOf(b); {
+	switch heir := heirOf(d, b); {
 	case heir != nil:
-		p.because(fmt.Sprintf("its address now belongs to broker %d", heir.ID), cluster.ClaimAddressTaken)
-		p.Advice = d.regainID(b, heir)
-	case lacksListener(d.snapshot, b):
+		p.Because(fmt.Sprintf("its address now belongs to broker %d", heir.ID), cluster.ClaimAddressTaken)
+		p.Advice = regainID(d, b, heir)
+	case lacksListener(d.Snapshot, b):
 		p.Text = b.Name() + " is starting or shutting down"
-		p.because("it is copying the metadata log, but is not responding, which is normal until a broker has registered, and while it shuts down",
+		p.Because("it is copying the metadata log, but is not responding, which is normal until a broker has registered, and while it shuts down",
 			cluster.ClaimCopiesMetadata)
-		p.Advice = d.finishStart(b.ID)
-	case cluster.IsFetching(d.snapshot, b):
+		p.Advice = finishStart(d, b.ID)
+	case cluster.IsFetching(d.Snapshot, b):
 		p.Text = b.Name() + " is running, but is fenced"
-		p.because("it is copying the metadata log, but the controller has not accepted it as a broker", cluster.ClaimCopiesMetadata)
-		p.Advice = d.restartFenced(b.ID)
+		p.Because("it is copying the metadata log, but the controller has not accepted it as a broker", cluster.ClaimCopiesMetadata)
+		p.Advice = restartFenced(d, b.ID)
 	case b.Probe.Answered():
-		p.Text = b.Name() + " is running, but has lost contact with " + d.quorumOf(b)
-		p.also(", although it still responds to requests", cluster.ClaimResponds)
+		p.Text = b.Name() + " is running, but has lost contact with " + quorumOf(d, b)
+		p.Also(", although it still responds to requests", cluster.ClaimResponds)
 		p.Advice = advice.Do("check quorum connection", "Unless broker %d is starting up or shutting down, check its network connection to %s, "+
-			"and look for errors in its log (server.log).", b.ID, d.quorumOf(b))
+			"and look for errors in its log (server.log).", b.ID, quorumOf(d, b))
 	case b.Probe.Status == cluster.BrokerTimeout:
-		p.also(", and requests to it are timing out", cluster.ClaimTimesOut)
+		p.Also(", and requests to it are timing out", cluster.ClaimTimesOut)
 		p.Advice = advice.Join(
 			advice.Do("check hung broker", "Check whether the process of broker %d is hung or its host is unreachable.", b.ID),
 			advice.Do("restart broker", "Restart broker %d.", b.ID),
 		)
 	case b.Probe.Status == cluster.BrokerRefused && b.Status() != cluster.BrokerFenced:
-		p.also(", and it is refusing connections", cluster.ClaimRefuses)
+		p.Also(", and it is refusing connections", cluster.ClaimRefuses)
 	case b.Probe.Status == cluster.BrokerUnknown:
 		// Without a probe, nothing shows that the process has ended.
 		p.Advice = advice.Do("start or restart broker", "Start broker %d, or restart it if its process is hung. If it does not start, check its log (server.log).", b.ID)
 	case b.Status() != cluster.BrokerFenced, b.Probe.Status == cluster.BrokerUnresolvable:
-		p.Reason += ", and " + explainError(string(b.Probe.Status), b.Probe.Err, "broker").reason
+		p.Reason += ", and " + explain.Error(string(b.Probe.Status), b.Probe.Err, "broker").Reason
 	}
-	d.putZooKeeperFirst(&p, func(id int32) bool { return id == b.ID })
+	explain.PutZooKeeperFirst(d, &p, func(id int32) bool { return id == b.ID })
 	if b.Drained && b.MayHaveHiddenReplicas {
 		p.Effects = append(p.Effects, cluster.Effect{Text: "it may have replicas of topics that are hidden from evenkeel"})
 	}
 	p.State = string(b.Status())
-	p.Advice.Add(d.emptyDiskWarning(p.Key))
-	d.explainFullDisks(&p, *b)
+	p.Advice.Add(emptyDiskWarning(d, p.Key))
+	explain.FullDisks(d, &p, *b)
 	// Nobody can copy a partition whose messages are only on this broker.
-	if d.snapshot.IsRemoved(b) && !d.impacts.of(p.Key).hasOffline() {
-		d.addLeftovers(&p, b)
+	if d.Snapshot.IsRemoved(b) && !d.Impacts.Of(p.Key).HasOffline() {
+		addLeftovers(d, &p, b)
 	}
-	d.addWithImpact(p)
+	d.AddWithImpact(p)
 }
 
 // regainID returns what to do about a broker whose address belongs to another one.
-func (d *detector) regainID(b, heir *cluster.Broker) advice.Advice {
+func regainID(d *detect.Detector, b, heir *cluster.Broker) advice.Advice {
 	start := advice.Do("start broker", "If broker %d is a separate server that has taken over the address, start broker %d.", heir.ID, b.ID)
-	if d.seesAllPartitions() && !d.impacts.of(cluster.BrokerKey(b.ID)).hasOffline() {
+	if d.SeesAllPartitions() && !d.Impacts.Of(cluster.BrokerKey(b.ID)).HasOffline() {
 		return advice.Join(start, advice.Do("move to new ID", "If the same host has come back with a new ID, move the replicas from broker %d to broker %d. "+
 			"See the KafkaBrokerDown runbook for instructions.", b.ID, heir.ID))
 	}
-	restore := advice.Join(restoreID(cluster.BrokerTarget(b.ID)), d.emptyDiskWarning(cluster.BrokerKey(b.ID)))
-	if d.snapshot.Summary == nil || d.snapshot.Summary.Load(heir.ID).Replicas > 0 {
+	restore := advice.Join(restoreID(cluster.BrokerTarget(b.ID)), emptyDiskWarning(d, cluster.BrokerKey(b.ID)))
+	if d.Snapshot.Summary == nil || d.Snapshot.Summary.Load(heir.ID).Replicas > 0 {
 		restore.Add(advice.DataLoss("replicas of new ID", "First move any replicas that broker %d has of its own, because they go offline when its ID changes.", heir.ID))
 	}
 	return advice.Join(restore, start)
@@ -93,10 +95,10 @@ func lacksListener(s *cluster.Snapshot, b *cluster.Broker) bool {
 }
 
 // finishStart does not rule out the way to the controllers: a node can copy the log and still find none to register with.
-func (d *detector) finishStart(broker int32) advice.Advice {
+func finishStart(d *detect.Detector, broker int32) advice.Advice {
 	var check advice.Advice
-	if d.snapshot.LosesQuorum([]int32{broker}, cluster.AsItIs) {
-		check = d.checkRestart(broker)
+	if d.Snapshot.LosesQuorum([]int32{broker}, cluster.AsItIs) {
+		check = explain.CheckRestart(d, broker)
 	}
 	return advice.Join(
 		advice.Do("check starting broker", "Read the log of broker %d (server.log). If the broker is recovering its logs or shutting down, wait for it to finish.", broker),
@@ -107,41 +109,41 @@ func (d *detector) finishStart(broker int32) advice.Advice {
 }
 
 // restartFenced returns what to do about a broker that is fenced although it is copying the metadata log.
-func (d *detector) restartFenced(broker int32) advice.Advice {
+func restartFenced(d *detect.Detector, broker int32) advice.Advice {
 	return advice.Join(
 		advice.Do("check fenced broker", "Read the log of broker %d (server.log). If the broker is recovering its logs or shutting down, wait for it to finish.", broker),
-		d.checkRestart(broker),
+		explain.CheckRestart(d, broker),
 		advice.Do("restart fenced broker", "If the broker is stuck, for example because its heartbeats are rejected, restart it."),
 	)
 }
 
 // addLeftovers changes the problem of a broker that was probably removed.
-func (d *detector) addLeftovers(p *finding, b *cluster.Broker) {
-	n := d.snapshot.Summary.Load(b.ID).Replicas
+func addLeftovers(d *detect.Detector, p *detect.Finding, b *cluster.Broker) {
+	n := d.Snapshot.Summary.Load(b.ID).Replicas
 	p.Text = fmt.Sprintf("%s is down, and %s left on it", b.Name(), cluster.Plural(n, "replica is", "replicas are"))
-	p.because("it has far fewer replicas than other brokers, which suggests that it was removed", cluster.ClaimFewReplicas)
+	p.Because("it has far fewer replicas than other brokers, which suggests that it was removed", cluster.ClaimFewReplicas)
 	var others []cluster.Problem
-	for _, other := range d.problems {
+	for _, other := range d.Problems {
 		others = append(others, other.Problem)
 	}
-	moves, copies := risks.MoveAway(d.snapshot, b.ID, others)
+	moves, copies := risks.MoveAway(d.Snapshot, b.ID, others)
 	p.Advice.Add(advice.Or(advice.Do("move replicas", "If (and only if) broker %d was removed permanently, move its replicas to other brokers.", b.ID)), moves)
 	p.Copies = copies
 }
 
 // heirOf returns the only registered broker that advertises the address of one that is down, or nil.
-func (d *detector) heirOf(b *cluster.Broker) *cluster.Broker {
-	heirs := cluster.BrokerIDs(d.snapshot, func(other *cluster.Broker) bool { return !other.IsDown() && other.Address == b.Address })
+func heirOf(d *detect.Detector, b *cluster.Broker) *cluster.Broker {
+	heirs := cluster.BrokerIDs(d.Snapshot, func(other *cluster.Broker) bool { return !other.IsDown() && other.Address == b.Address })
 	if len(heirs) != 1 || !b.Probe.Answered() {
 		return nil
 	}
-	return d.snapshot.Broker(heirs[0])
+	return d.Snapshot.Broker(heirs[0])
 }
 
 // quorumOf returns where a broker registers.
-func (d *detector) quorumOf(b *cluster.Broker) string {
+func quorumOf(d *detect.Detector, b *cluster.Broker) string {
 	switch {
-	case !d.snapshot.HasKRaftController():
+	case !d.Snapshot.HasKRaftController():
 		return "ZooKeeper"
 	case b.Mode == cluster.ModeMigration:
 		return "ZooKeeper or the controllers"
@@ -151,18 +153,18 @@ func (d *detector) quorumOf(b *cluster.Broker) string {
 }
 
 // explainSilence says what is found at the addresses of the brokers that are down. Their processes may still run.
-func (d *detector) explainSilence(p *finding) {
+func explainSilence(d *detect.Detector, p *detect.Finding) {
 	byStatus := map[cluster.BrokerStatus][]int32{}
 	// The last brokers have the last in-sync replicas of offline partitions.
 	var last, fetching, replaced, running, stopped []int32
-	for i := range d.snapshot.Brokers {
-		b := &d.snapshot.Brokers[i]
+	for i := range d.Snapshot.Brokers {
+		b := &d.Snapshot.Brokers[i]
 		switch {
-		case !d.impacts.downTogether[b.ID]:
-		case cluster.IsFetching(d.snapshot, b):
+		case !d.Impacts.DownTogether[b.ID]:
+		case cluster.IsFetching(d.Snapshot, b):
 			fetching = append(fetching, b.ID)
 			continue
-		case d.heirOf(b) != nil:
+		case heirOf(d, b) != nil:
 			replaced = append(replaced, b.ID)
 			continue
 		case b.Probe.Answered():
@@ -172,19 +174,19 @@ func (d *detector) explainSilence(p *finding) {
 			byStatus[b.Probe.Status] = append(byStatus[b.Probe.Status], b.ID)
 		}
 		// The partitions of an old outage must not come before the brokers that have failed since.
-		if b.IsDown() && d.impacts.of(cluster.BrokerKey(b.ID)).hasOffline() && !d.hasLaterOutage(b) {
+		if b.IsDown() && d.Impacts.Of(cluster.BrokerKey(b.ID)).HasOffline() && !d.HasLaterOutage(b) {
 			last = append(last, b.ID)
 		}
 	}
-	if len(byStatus[cluster.BrokerRefused]) == len(d.down) {
-		p.because("the brokers are refusing connections", cluster.ClaimRefuses, byStatus[cluster.BrokerRefused]...)
+	if len(byStatus[cluster.BrokerRefused]) == len(d.Down) {
+		p.Because("the brokers are refusing connections", cluster.ClaimRefuses, byStatus[cluster.BrokerRefused]...)
 	}
-	start := advice.Start("start brokers", "Start %s.", nameAll(d.down))
+	start := advice.Start("start brokers", "Start %s.", nameAll(d.Down))
 	if len(fetching) > 0 {
-		p.because("the metadata log is still being copied by "+cluster.BrokerNames(fetching).Brokers(), cluster.ClaimCopiesMetadata, fetching...)
-		p.Advice = d.restartFenced(fetching[0])
-		if lacksListener(d.snapshot, d.snapshot.Broker(fetching[0])) {
-			p.Advice = d.finishStart(fetching[0])
+		p.Because("the metadata log is still being copied by "+cluster.BrokerNames(fetching).Brokers(), cluster.ClaimCopiesMetadata, fetching...)
+		p.Advice = restartFenced(d, fetching[0])
+		if lacksListener(d.Snapshot, d.Snapshot.Broker(fetching[0])) {
+			p.Advice = finishStart(d, fetching[0])
 		}
 	}
 	if len(fetching) > 1 {
@@ -192,16 +194,16 @@ func (d *detector) explainSilence(p *finding) {
 	}
 	if len(running) > 0 {
 		brokers := cluster.BrokerNames(running).Brokers()
-		p.because("evenkeel is still receiving responses from "+brokers, cluster.ClaimResponds, running...)
-		p.Advice.Add(advice.Do("check quorum connection", "Check network connectivity from %s to %s.", brokers, d.quorumOf(d.snapshot.Broker(running[0]))))
+		p.Because("evenkeel is still receiving responses from "+brokers, cluster.ClaimResponds, running...)
+		p.Advice.Add(advice.Do("check quorum connection", "Check network connectivity from %s to %s.", brokers, quorumOf(d, d.Snapshot.Broker(running[0]))))
 	}
 	if len(replaced) > 0 {
 		brokers := cluster.BrokerNames(replaced).Brokers()
-		p.because("brokers with other IDs are running where "+brokers+" used to be", cluster.ClaimAddressTaken, replaced...)
-		p.Advice.Add(restoreID(brokers), d.emptyDiskWarning(p.Key))
+		p.Because("brokers with other IDs are running where "+brokers+" used to be", cluster.ClaimAddressTaken, replaced...)
+		p.Advice.Add(restoreID(brokers), emptyDiskWarning(d, p.Key))
 		p.Advice.Add(advice.DataLoss("replicas of new ID", "Replicas that were assigned to a new ID go offline when it changes, so move them beforehand."))
 	}
-	if n := len(running) + len(fetching) + len(replaced); n == len(d.down) {
+	if n := len(running) + len(fetching) + len(replaced); n == len(d.Down) {
 		return
 	} else if n > 0 {
 		start = advice.Start("start other brokers", "Start %s.", nameAll(stopped))
@@ -211,15 +213,15 @@ func (d *detector) explainSilence(p *finding) {
 		start = advice.Start("start or restart broker", "Start %s. If a process is hung, restart it.", nameAll(stopped))
 	}
 	if silent := cluster.BrokerNames(byStatus[cluster.BrokerTimeout]); silent.Count > 0 {
-		p.because("requests to "+silent.Brokers()+" are timing out, which suggests hung processes or unreachable machines",
+		p.Because("requests to "+silent.Brokers()+" are timing out, which suggests hung processes or unreachable machines",
 			cluster.ClaimTimesOut, byStatus[cluster.BrokerTimeout]...)
 		p.Advice.Add(advice.Do("check hung brokers", "Check %s for a hung process or an unreachable host.", silent.Brokers()))
 		start = advice.Start("restart hung brokers", "Restart any brokers that are hung or have stopped.")
 	}
 	// If an unclean election is possible, addStartOrders gives the order.
-	if len(last) > 0 && len(last)+len(fetching) < len(d.down) && d.startOrders()[p.Key] == nil {
+	if len(last) > 0 && len(last)+len(fetching) < len(d.Down) && findStartOrders(d)[p.Key] == nil {
 		start = advice.Start("start last brokers", "Start %s first: no other broker has all the messages in the offline partitions.", cluster.BrokerNames(last).Brokers())
-		if slices.ContainsFunc(last, func(id int32) bool { return d.snapshot.Broker(id).Probe.Status == cluster.BrokerUnknown }) {
+		if slices.ContainsFunc(last, func(id int32) bool { return d.Snapshot.Broker(id).Probe.Status == cluster.BrokerUnknown }) {
 			start = advice.Start("start or restart broker", "%s If a process is hung, restart it.", start.Steps[0].Text)
 		}
 	}

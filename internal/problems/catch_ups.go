@@ -9,6 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
 const (
@@ -20,13 +21,13 @@ const (
 
 // excuseCatchUps excuses lagging replicas while all their brokers are on course. The finding's Since must be
 // the start of its alert, or zero.
-func (d *detector) excuseCatchUps(p *finding) {
-	s := d.snapshot
+func excuseCatchUps(d *detect.Detector, p *detect.Finding) {
+	s := d.Snapshot
 	start := cmp.Or(p.Since, s.Finished)
 	hasFired := !p.Since.IsZero() && s.Finished.Sub(p.Since) >= p.Tolerated
 	var lagging, closing, excused []int32
 	var end time.Time
-	d.onCourse = map[string]time.Time{}
+	d.OnCourse = map[string]time.Time{}
 	for _, id := range slices.Sorted(maps.Keys(s.History.CatchUps)) {
 		c := s.History.CatchUps[id]
 		if c.CannotCopy {
@@ -46,7 +47,7 @@ func (d *detector) excuseCatchUps(p *finding) {
 		case isClosing && isOnCourse(&c, hasFired):
 			excused = append(excused, id)
 			inSync := c.Progressed.Add(copyTimeLeft(&c))
-			d.onCourse[cluster.NodeName(id)] = inSync
+			d.OnCourse[cluster.NodeName(id)] = inSync
 			end = slices.MaxFunc([]time.Time{end, inSync}, time.Time.Compare)
 		case !c.Progressed.IsZero() && c.Since.Before(start):
 			// The time for which the broker was excused counts toward the alert's delay.
@@ -54,13 +55,13 @@ func (d *detector) excuseCatchUps(p *finding) {
 			p.DelayStart = start
 		}
 	}
-	if len(closing) == 0 || d.impacts.of(cluster.KeyReplicasLag).isCritical() || !d.partitionsKnown() {
+	if len(closing) == 0 || d.Impacts.Of(cluster.KeyReplicasLag).IsCritical() || !d.PartitionsKnown() {
 		return
 	}
 	// Sizes are read at different times, so a complete replica that stays outside the ISR may seem to have closed a gap.
 	isComplete := func(id int32) bool { return s.History.CatchUps[id].Gap == 0 }
 	if len(closing) == len(lagging) && !slices.ContainsFunc(closing, isComplete) {
-		d.explainCatchUps(p, closing, excused)
+		explainCatchUps(d, p, closing, excused)
 	}
 	if len(excused) == len(lagging) {
 		p.Excuse = cluster.Decision{Rule: cluster.RuleCatchUp, Time: end}
@@ -86,7 +87,7 @@ func copyTimeLeft(c *cluster.CatchUp) time.Duration {
 	return time.Duration(min(float64(c.Gap)/rate, maxEstimate.Seconds())) * time.Second
 }
 
-func (d *detector) explainCatchUps(p *finding, brokers, onCourse []int32) {
+func explainCatchUps(d *detect.Detector, p *detect.Finding, brokers, onCourse []int32) {
 	p.Text = "Replicas on " + cluster.BrokerNames(brokers).Brokers() + " are catching up"
 	p.Reason = ""
 	p.Claims = nil
@@ -95,12 +96,12 @@ func (d *detector) explainCatchUps(p *finding, brokers, onCourse []int32) {
 		step = "Check whether a slow disk or network is holding up the copy, or whether it keeps starting over. Otherwise, wait for it."
 	}
 	p.Advice = advice.Join(advice.Do("await catch-up", "%s A restart would not speed this up.", step), keepLeader)
-	d.explainThrottle(p)
+	explainThrottle(d, p)
 	var progress, steadyProgress cluster.Names
 	var gap int64
 	var end time.Time
 	for _, id := range brokers {
-		c := d.snapshot.History.CatchUps[id]
+		c := d.Snapshot.History.CatchUps[id]
 		inSync := c.Progressed.Add(copyTimeLeft(&c))
 		gap += c.Gap
 		if inSync.After(end) {
@@ -115,8 +116,8 @@ func (d *detector) explainCatchUps(p *finding, brokers, onCourse []int32) {
 		progress.Add(text + late)
 		steadyProgress.Add(fmt.Sprintf("broker %d is copying data%s", id, late))
 	}
-	p.Figures = []cluster.Figure{cluster.SizeFigure("Data left to copy", gap), cluster.TimeFigure("Estimated time until in sync", end.Sub(d.snapshot.Finished))}
+	p.Figures = []cluster.Figure{cluster.SizeFigure("Data left to copy", gap), cluster.TimeFigure("Estimated time until in sync", end.Sub(d.Snapshot.Finished))}
 	p.Steady.Reason = cluster.JoinReasons(steadyProgress.String(), p.Reason)
 	p.Reason = cluster.JoinReasons(progress.String(), p.Reason)
-	p.also("", cluster.ClaimCatchingUp, brokers...)
+	p.Also("", cluster.ClaimCatchingUp, brokers...)
 }

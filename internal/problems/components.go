@@ -5,6 +5,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/problems/explain"
 )
 
 const (
@@ -49,7 +51,7 @@ var componentProblems = map[cluster.Component]struct {
 		text:      "evenkeel cannot send alerts",
 		effect:    "no notifications are being sent through this Alertmanager",
 		advice:    advice.Do("check Alertmanager", "Check that Alertmanager is reachable and that alerts.alertmanagers is set correctly."),
-		tolerated: retryPeriod,
+		tolerated: detect.RetryPeriod,
 	},
 	cluster.ComponentRules: {
 		text:   "evenkeel cannot evaluate an alerting rule",
@@ -64,10 +66,10 @@ var componentProblems = map[cluster.Component]struct {
 	cluster.ComponentLock: {
 		text:   "evenkeel cannot elect leaders, because its lock is in a ZooKeeper that is not available",
 		effect: "preferred leaders are not being restored",
-		advice: advice.Join(removeZooKeeper, advice.Warn("repeat pauses", "If you remove the zookeeper section and there is no state file, "+
+		advice: advice.Join(explain.RemoveZooKeeper, advice.Warn("repeat pauses", "If you remove the zookeeper section and there is no state file, "+
 			"evenkeel cannot save its pause and exclude settings. "+
 			"You must then repeat any evenkeel pause or evenkeel exclude commands after every restart.")),
-		tolerated: retryPeriod,
+		tolerated: detect.RetryPeriod,
 	},
 	cluster.ComponentStateFile: {
 		text:   "evenkeel cannot save its state",
@@ -133,13 +135,13 @@ var componentProblems = map[cluster.Component]struct {
 const PanicPeriod = 5 * time.Minute
 
 // checkComponents adds what evenkeel itself fails to do.
-func (d *detector) checkComponents() {
-	for component, err := range d.snapshot.Components {
+func checkComponents(d *detect.Detector) {
+	for component, err := range d.Snapshot.Components {
 		if err == nil {
 			continue
 		}
 		words := componentProblems[component]
-		p := finding{Tolerated: words.tolerated, Problem: cluster.Problem{
+		p := detect.Finding{Tolerated: words.tolerated, Problem: cluster.Problem{
 			Key:        cluster.ProblemKey{Subject: string(component)},
 			Visibility: true,
 			Text:       words.text,
@@ -150,20 +152,20 @@ func (d *detector) checkComponents() {
 		if words.isInfo {
 			p.Severity = cluster.SeverityInfo
 		}
-		d.addFinding(p)
+		d.AddFinding(p)
 	}
 }
 
 // checkDNS adds that evenkeel's own lookups are slow or failing. A name that does not exist is a problem of its server.
-func (d *detector) checkDNS() {
-	if d.snapshot.DNSError == nil {
+func checkDNS(d *detect.Detector) {
+	if d.Snapshot.DNSError == nil {
 		return
 	}
-	d.addFinding(finding{Tolerated: retryPeriod, Problem: cluster.Problem{
+	d.AddFinding(detect.Finding{Tolerated: detect.RetryPeriod, Problem: cluster.Problem{
 		Visibility: true,
 		Text:       "DNS is slow or failing on evenkeel's host",
 		Effects:    []cluster.Effect{{Text: "evenkeel is using the last known IP addresses, so a server that is new or has moved may appear unreachable"}},
 		Advice:     advice.Do("check name servers", "On the evenkeel host, check that the name servers in /etc/resolv.conf are working and reachable."),
-		Detail:     d.snapshot.DNSError.Error(),
+		Detail:     d.Snapshot.DNSError.Error(),
 	}})
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/problems/explain"
 )
 
 const (
@@ -19,71 +21,48 @@ const (
 	noSpareController = "if another controller fails, the cluster will have no active controller"
 )
 
-var (
-	keepMetadata = advice.DataLoss("empty controller", "Do not format or wipe the disk on any controller.")
-	keepQuorum   = advice.Join(
-		advice.Warn("keep controllers", "Do not restart any other controller until this one is back online."),
-		advice.DataLoss("empty controller", "Read the KafkaQuorumAtRisk runbook before you format this controller's disk: "+
-			"if a majority of controllers have empty logs, the cluster's metadata is lost."),
-	)
-	keepBrokers    = advice.Warn("keep brokers", "Do not restart healthy brokers until this is fixed.")
-	keepAllBrokers = advice.Warn("keep all brokers", "Do not restart any broker until this is fixed.")
-)
-
-func (d *detector) checkController() {
-	err := d.snapshot.Outcomes[cluster.SourceRegistry].Err
-	switch c, ok := d.snapshot.Controller.Get(); {
+func checkController(d *detect.Detector) {
+	err := d.Snapshot.Outcomes[cluster.SourceRegistry].Err
+	switch c, ok := d.Snapshot.Controller.Get(); {
 	case !ok && errors.Is(err, cluster.ErrNoController): // perhaps evenkeel's request failed, not the controller
-		d.add(cluster.Problem{
+		d.Add(cluster.Problem{
 			Alert: alert.StatusUnknown.Name, Visibility: true,
 			Text:    "evenkeel cannot confirm that a controller is active",
 			Effects: []cluster.Effect{{Text: "leaders and ISRs are unknown"}},
-			Advice:  advice.Join(advice.Do("check controllers", "Check that %s running and that requests to the brokers are not timing out.", d.neededVoters()), keepMetadata),
-		}).setCause("unconfirmed", err)
+			Advice:  advice.Join(advice.Do("check controllers", "Check that %s running and that requests to the brokers are not timing out.", neededVoters(d)), explain.KeepMetadata),
+		}).SetCause("unconfirmed", err)
 	case ok && !c.Exists:
-		p := d.addFinding(finding{Tolerated: failoverPeriod, Problem: cluster.Problem{
+		p := d.AddFinding(detect.Finding{Tolerated: detect.FailoverPeriod, Problem: cluster.Problem{
 			Text:    "The cluster has no active controller",
 			Claims:  []cluster.Claim{{ID: cluster.ClaimNoController}},
 			Effects: []cluster.Effect{{Text: "new leaders cannot be elected, and topics cannot be changed"}},
-			Advice:  advice.Join(advice.Do("check controllers", "Check that %s running, and look for errors in the controller logs.", d.neededVoters()), keepMetadata),
+			Advice:  advice.Join(advice.Do("check controllers", "Check that %s running, and look for errors in the controller logs.", neededVoters(d)), explain.KeepMetadata),
 		}})
 		if errors.Is(err, cluster.ErrNoController) && kafka.Status(err) == cluster.BrokerTimeout {
 			p.Reason = "a request to the controller timed out"
 			p.Detail = err.Error()
 		}
-		if d.snapshot.Ensemble != nil && !d.snapshot.HasKRaftController() {
-			p.Advice = advice.Join(advice.Do("check ZooKeeper connection", "Check that the brokers can reach ZooKeeper, and look for errors in their controller.log."), d.keepHealthyBrokers())
+		if d.Snapshot.Ensemble != nil && !d.Snapshot.HasKRaftController() {
+			p.Advice = advice.Join(advice.Do("check ZooKeeper connection", "Check that the brokers can reach ZooKeeper, and look for errors in their controller.log."), explain.KeepHealthyBrokers(d))
 			return
 		}
-		d.explainSilentVoters(p)
-		if 2*d.snapshot.BrokersResponding <= d.snapshot.BrokersProbed {
+		explainSilentVoters(d, p)
+		if 2*d.Snapshot.BrokersResponding <= d.Snapshot.BrokersProbed {
 			p.Reason = cluster.JoinReasons(p.Reason, "evenkeel and the brokers that still respond may also be cut off from a working cluster")
 			p.Claims = nil
 		}
 		// Controllers that were emptied can look the same, and then the brokers have the last copy of the metadata.
-		if !cluster.LacksVoters(d.snapshot) {
+		if !cluster.LacksVoters(d.Snapshot) {
 			p.Advice.Add(advice.Do("compare epochs", "If the controllers have a leader, check whether they have lost their log, as the KafkaNoController runbook describes."))
 		}
-		p.Advice.Add(d.keepHealthyBrokers())
-		d.explainFullDisks(p, d.snapshot.Brokers...)
+		p.Advice.Add(explain.KeepHealthyBrokers(d))
+		explain.FullDisks(d, p, d.Snapshot.Brokers...)
 	}
-}
-
-// keepHealthyBrokers returns no warning if the only broker is the controller too, whose restart may be the fix.
-func (d *detector) keepHealthyBrokers() advice.Advice {
-	s := d.snapshot
-	if !d.hasOneBroker() {
-		return keepBrokers
-	}
-	if !s.HasKRaftController() || slices.ContainsFunc(s.LastVoters, func(id int32) bool { return s.Broker(id) != nil }) {
-		return advice.Advice{}
-	}
-	return keepBrokers
 }
 
 // neededVoters returns who has to be running for a quorum, with a verb.
-func (d *detector) neededVoters() string {
-	switch voters := d.snapshot.LastVoters; len(voters) {
+func neededVoters(d *detect.Detector) string {
+	switch voters := d.Snapshot.LastVoters; len(voters) {
 	case 1:
 		return fmt.Sprintf("controller %d is", voters[0])
 	case 2:
@@ -94,14 +73,14 @@ func (d *detector) neededVoters() string {
 }
 
 // explainSilentVoters names the nodes to start. If the voters were never read, any broker may be one.
-func (d *detector) explainSilentVoters(p *finding) {
-	s := d.snapshot
+func explainSilentVoters(d *detect.Detector, p *detect.Finding) {
+	s := d.Snapshot
 	silent := cluster.BrokerIDs(s, func(b *cluster.Broker) bool { return b.Probe.LeadsNowhere() })
 	switch {
 	case cluster.LacksVoters(s) && len(s.LastVoters) == 1:
 		p.Reason = fmt.Sprintf("there is no response from node %d, which is the only controller", s.LastVoters[0])
 		start := advice.Start("start voters", "Start node %d. If it is already running, check whether it hangs or is cut off from the network.", s.LastVoters[0])
-		p.Advice = advice.Join(start, keepMetadata)
+		p.Advice = advice.Join(start, explain.KeepMetadata)
 	case cluster.LacksVoters(s):
 		voters := cluster.BrokerNames(cluster.SilentVoters(s))
 		p.Reason = fmt.Sprintf("the quorum is lost: it needs %d of %d voters, and there is no response from %s",
@@ -112,28 +91,28 @@ func (d *detector) explainSilentVoters(p *finding) {
 		}
 		p.Advice = advice.Join(
 			advice.Start("start voters", "Start %s.", voters.Of("node")),
-			keepMetadata,
+			explain.KeepMetadata,
 			advice.Do("check voter network", "If a node is already running, check whether it hangs or is cut off from the network.%s", hidden),
 		)
 	case len(s.LastVoters) == 0 && len(silent) > 0 && s.HasKRaftController():
 		start := advice.Start("start possible voters", "If the brokers are also the controllers, start %s.", cluster.BrokerNames(silent).Brokers())
-		p.Advice = advice.Join(start, keepMetadata, p.Advice)
+		p.Advice = advice.Join(start, explain.KeepMetadata, p.Advice)
 	}
 }
 
 // checkControllerEpoch adds a controller that is active, but whose writes to ZooKeeper are refused.
-func (d *detector) checkControllerEpoch() {
-	s := d.snapshot
+func checkControllerEpoch(d *detect.Detector) {
+	s := d.Snapshot
 	stale := s.StaleEpoch
 	if stale == nil {
 		return
 	}
-	p := d.addFinding(finding{Tolerated: failoverPeriod, Problem: cluster.Problem{
+	p := d.AddFinding(detect.Finding{Tolerated: detect.FailoverPeriod, Problem: cluster.Problem{
 		Text:    "The controller cannot move leaders",
 		Reason:  "/controller_epoch was changed after the controller was elected",
 		Claims:  []cluster.Claim{{ID: cluster.ClaimStaleEpoch}},
 		Effects: []cluster.Effect{{Text: "partitions go offline when their leader stops"}},
-		Advice:  advice.Join(advice.Do("stop KRaft controllers", "If you rolled back a migration, check that all KRaft controllers are stopped."), keepAllBrokers),
+		Advice:  advice.Join(advice.Do("stop KRaft controllers", "If you rolled back a migration, check that all KRaft controllers are stopped."), explain.KeepAllBrokers),
 	}})
 	if stale.Needed > stale.Current {
 		p.Reason = fmt.Sprintf("/controller_epoch is %d, but the state of %s has controller epoch %d, which can happen after a KRaft migration is rolled back",
@@ -150,31 +129,31 @@ func (d *detector) checkControllerEpoch() {
 }
 
 // seesController accepts a denial, which is the only answer that some users ever get from a controller.
-func (d *detector) seesController(*cluster.Problem) bool {
-	return d.snapshot.Controller.OK() || d.isRegistryDenied()
+func seesController(d *detect.Detector, _ *cluster.Problem) bool {
+	return d.Snapshot.Controller.OK() || d.IsRegistryDenied()
 }
 
 // checkOutdatedMetadata adds that a broker does not learn what the controller decides.
-func (d *detector) checkOutdatedMetadata() {
-	s := d.snapshot
+func checkOutdatedMetadata(d *detect.Detector) {
+	s := d.Snapshot
 	if s.OutdatedBroker == nil {
 		return
 	}
-	p := finding{Tolerated: retryPeriod, Problem: cluster.Problem{
+	p := detect.Finding{Tolerated: detect.RetryPeriod, Problem: cluster.Problem{
 		Text:    "The brokers disagree about leaders and ISRs",
 		Effects: []cluster.Effect{{Text: "some new topics, or some partitions whose leader has changed, are unavailable to clients"}},
-		Advice:  advice.Join(advice.Do("check controller connection", "Check that this broker and the controller can reach each other, and look for errors in their logs."), keepBrokers),
+		Advice:  advice.Join(advice.Do("check controller connection", "Check that this broker and the controller can reach each other, and look for errors in their logs."), explain.KeepBrokers),
 	}}
 	if b := s.Broker(*s.OutdatedBroker); b != nil {
 		p.Brokers = []int32{b.ID}
-		p.because(cluster.BrokerTarget(b.ID)+" seems to be serving outdated metadata", cluster.ClaimOutdated, b.ID)
+		p.Because(cluster.BrokerTarget(b.ID)+" seems to be serving outdated metadata", cluster.ClaimOutdated, b.ID)
 	}
 	if s.Migration().IsRunning {
 		p.Advice = advice.Do("check ZooKeeper", "Check that ZooKeeper has a quorum and that the KRaft controller can reach both ZooKeeper and the brokers.")
-		p.Advice.Add(keepAllBrokers)
+		p.Advice.Add(explain.KeepAllBrokers)
 		p.Brokers = outdatedInMigration(s)
 	}
-	d.addFinding(p)
+	d.AddFinding(p)
 }
 
 // outdatedInMigration returns the brokers whose metadata may be outdated. Those in ZooKeeper mode usually stop getting
@@ -186,29 +165,26 @@ func outdatedInMigration(s *cluster.Snapshot) []int32 {
 	return cluster.BrokerIDs(s, func(b *cluster.Broker) bool { return b.Mode != cluster.ModeKRaft && b.Probe.Answered() })
 }
 
-var checkControllerReaches = advice.Do("check controller reaches", "Check that a controller is active, and that it can reach the broker at the address in advertised.listeners. "+
-	"The controller uses this address even in a single-broker cluster.")
-
 // checkMissingMetadata adds a registered broker that the controller has not reached since the broker's start.
-func (d *detector) checkMissingMetadata(b *cluster.Broker) {
+func checkMissingMetadata(d *detect.Detector, b *cluster.Broker) {
 	if b.Registration == nil || !errors.Is(b.MetadataErr, kafka.ErrIncomplete) {
 		return
 	}
-	p := finding{Tolerated: retryPeriod, Problem: cluster.Problem{
+	p := detect.Finding{Tolerated: detect.RetryPeriod, Problem: cluster.Problem{
 		Key:     cluster.ProblemKey{Subject: cluster.NodeName(b.ID)},
 		Text:    b.Name() + " has not received any metadata from the controller",
 		Effects: []cluster.Effect{{Text: "clients cannot use this broker or the partitions that it leads"}},
-		Advice:  checkControllerReaches,
+		Advice:  explain.CheckControllerReaches,
 		Detail:  b.MetadataErr.Error(),
 	}}
 	// This lets a single poll tolerate a broker that has just started. ZooKeeper's clock may be ahead.
-	if d.snapshot.Finished.Sub(b.Registration.Registered).Abs() < retryPeriod {
+	if d.Snapshot.Finished.Sub(b.Registration.Registered).Abs() < detect.RetryPeriod {
 		p.Severity = cluster.SeverityInfo
 	}
-	d.addFinding(p)
+	d.AddFinding(p)
 }
 
-func seesBrokerMetadata(_ *detector, b *cluster.Broker) bool {
+func seesBrokerMetadata(_ *detect.Detector, b *cluster.Broker) bool {
 	if b.IsDown() {
 		return true
 	}
@@ -217,66 +193,66 @@ func seesBrokerMetadata(_ *detector, b *cluster.Broker) bool {
 
 // checkQuorum adds the KRaft controllers that do not follow their leader. That is only a warning if the quorum cannot
 // lose another one.
-func (d *detector) checkQuorum() {
-	q, ok := d.snapshot.Quorum.Get()
+func checkQuorum(d *detect.Detector) {
+	q, ok := d.Snapshot.Quorum.Get()
 	if !ok {
 		return
 	}
 	missing := slices.DeleteFunc(slices.Clone(q.Voters), q.Follows)
 	if len(missing) == 0 {
-		d.checkRemovedVoter(q)
-		d.checkLateVoters(q)
+		checkRemovedVoter(d, q)
+		checkLateVoters(d, q)
 		return
 	}
-	p := d.describeMissingVoters(q, missing)
+	p := describeMissingVoters(d, q, missing)
 	replaced := slices.IndexFunc(missing, q.HasNewDisk)
 	if replaced >= 0 {
-		d.explainNewDisk(&p, missing[replaced])
+		explainNewDisk(d, &p, missing[replaced])
 	}
 	if p.Severity == cluster.SeverityWarning {
 		for _, v := range missing {
 			key := cluster.BrokerKey(v.ID)
 			// Brokers that are down together are listed as one problem.
-			if d.impacts.downTogether[v.ID] {
+			if d.Impacts.DownTogether[v.ID] {
 				key = cluster.KeyBrokersDown
 			}
-			if broker := d.find(key); broker != nil {
+			if broker := d.Find(key); broker != nil {
 				broker.Effects = append(slices.DeleteFunc(slices.Clone(broker.Effects), isQuorumRisk), p.Effects...)
-				broker.Advice.Add(keepQuorum)
+				broker.Advice.Add(explain.KeepQuorum)
 			}
 		}
 	}
-	d.addFinding(p)
+	d.AddFinding(p)
 }
 
 // checkLateVoters counts the time before a controller is considered down, which may be most of each of many short
 // outages. A broker with an alert counts for itself.
-func (d *detector) checkLateVoters(q *cluster.Quorum) {
-	late := slices.DeleteFunc(cluster.LateVoters(q), d.hasBrokerAlert)
+func checkLateVoters(d *detect.Detector, q *cluster.Quorum) {
+	late := slices.DeleteFunc(cluster.LateVoters(q), func(voter cluster.QuorumReplica) bool { return hasBrokerAlert(d, voter) })
 	if len(late) == 0 {
 		return
 	}
-	if p := d.describeMissingVoters(q, late); p.Severity == cluster.SeverityWarning {
-		d.addEarly(p)
+	if p := describeMissingVoters(d, q, late); p.Severity == cluster.SeverityWarning {
+		d.AddEarly(p)
 	}
 }
 
-func (d *detector) hasBrokerAlert(voter cluster.QuorumReplica) bool {
-	p := d.find(cluster.BrokerKey(voter.ID))
+func hasBrokerAlert(d *detect.Detector, voter cluster.QuorumReplica) bool {
+	p := d.Find(cluster.BrokerKey(voter.ID))
 	return p != nil && len(p.Conditions) > 0
 }
 
-func (d *detector) describeMissingVoters(q *cluster.Quorum, missing []cluster.QuorumReplica) finding {
-	p := finding{Tolerated: failoverPeriod, Problem: cluster.Problem{
+func describeMissingVoters(d *detect.Detector, q *cluster.Quorum, missing []cluster.QuorumReplica) detect.Finding {
+	p := detect.Finding{Tolerated: detect.FailoverPeriod, Problem: cluster.Problem{
 		Severity: cluster.SeverityInfo,
 		Text:     fmt.Sprintf("Controller %d is not available", missing[0].ID),
-		Reason:   whyMissing(missing, d.snapshot.Finished),
+		Reason:   whyMissing(missing, d.Snapshot.Finished),
 	}}
 	for _, v := range missing {
 		p.Advice.Add(advice.Do("check controller", "Check that controller %d is running and can reach the quorum leader, and look for errors in its log.", v.ID))
 		p.Claims = append(p.Claims, cluster.Claim{ID: cluster.ClaimVoterBehind, Nodes: []int32{v.ID}})
 	}
-	p.Advice.Add(keepQuorum)
+	p.Advice.Add(explain.KeepQuorum)
 	available := len(q.Voters) - len(missing)
 	if len(missing) > 1 {
 		p.Text = fmt.Sprintf("Only %d of %d controllers are available", available, len(q.Voters))
@@ -289,15 +265,15 @@ func (d *detector) describeMissingVoters(q *cluster.Quorum, missing []cluster.Qu
 }
 
 // hasLostQuorum reports whether the cluster has been without an active controller for longer than a failover.
-func (d *detector) hasLostQuorum() bool {
-	p := d.find(cluster.KeyController)
-	old := d.before.Problem(cluster.KeyController)
-	return p != nil && old != nil && slices.Contains(p.Conditions, alert.NoController.Name) && d.snapshot.Finished.Sub(old.Since) >= failoverPeriod
+func hasLostQuorum(d *detect.Detector) bool {
+	p := d.Find(cluster.KeyController)
+	old := d.Before.Problem(cluster.KeyController)
+	return p != nil && old != nil && slices.Contains(p.Conditions, alert.NoController.Name) && d.Snapshot.Finished.Sub(old.Since) >= detect.FailoverPeriod
 }
 
 // withoutQuorumRisk removes the warning of a loss that has happened. Problems that cannot be checked would keep it.
-func (d *detector) withoutQuorumRisk(all []cluster.Problem) []cluster.Problem {
-	if !d.hasLostQuorum() {
+func withoutQuorumRisk(d *detect.Detector, all []cluster.Problem) []cluster.Problem {
+	if !hasLostQuorum(d) {
 		return all
 	}
 	all = slices.Clone(all)
@@ -310,54 +286,54 @@ func (d *detector) withoutQuorumRisk(all []cluster.Problem) []cluster.Problem {
 func isQuorumRisk(e cluster.Effect) bool { return e.Text == noSpareController }
 
 // seesQuorum also ends a risk to the quorum once that is lost, unless its alert has fired.
-func (d *detector) seesQuorum(p *cluster.Problem) bool {
-	hasFired := d.before.IsFiring(lifecycle.AlertKey{Name: alert.QuorumAtRisk.Name})
-	if !hasFired && d.hasLostQuorum() && d.mayReplace(alert.NoController.Name, &finding{Problem: *p}) {
+func seesQuorum(d *detect.Detector, p *cluster.Problem) bool {
+	hasFired := d.Before.IsFiring(lifecycle.AlertKey{Name: alert.QuorumAtRisk.Name})
+	if !hasFired && hasLostQuorum(d) && d.MayReplace(alert.NoController.Name, &detect.Finding{Problem: *p}) {
 		return true
 	}
-	hasNone := d.snapshot.Mode == cluster.ModeZooKeeper && !d.snapshot.Migration().IsRunning
-	return hasNone || d.snapshot.Quorum.OK()
+	hasNone := d.Snapshot.Mode == cluster.ModeZooKeeper && !d.Snapshot.Migration().IsRunning
+	return hasNone || d.Snapshot.Quorum.OK()
 }
 
 // explainNewDisk says how a controller with a new disk becomes a voter again. Removing a voter that is missing never
 // costs the others their majority.
-func (d *detector) explainNewDisk(p *finding, voter cluster.QuorumReplica) {
-	p.because(fmt.Sprintf("controller %d is running with a new metadata directory, so it is only an observer", voter.ID), cluster.ClaimNewDisk, voter.ID)
+func explainNewDisk(d *detect.Detector, p *detect.Finding, voter cluster.QuorumReplica) {
+	p.Because(fmt.Sprintf("controller %d is running with a new metadata directory, so it is only an observer", voter.ID), cluster.ClaimNewDisk, voter.ID)
 	// The tool would take an ID that starts with a hyphen for an option.
-	remove := cluster.Tools(d.snapshot).Kafka(quorumTool, "remove-controller", "--controller-id", voter.ID, "--controller-directory-id="+voter.Directory)
+	remove := cluster.Tools(d.Snapshot).Kafka(quorumTool, "remove-controller", "--controller-id", voter.ID, "--controller-directory-id="+voter.Directory)
 	p.Advice = advice.Join(
 		advice.Do("restore voter", "Make controller %d a voter again.", voter.ID),
 		advice.KeepSteps,
 		advice.Do("remove voter", "Remove the controller's old voter entry from the quorum.").Run(remove),
-		d.addController(),
+		addController(d),
 		advice.Warn("keep controllers", "Do not restart any other controller until this one is a voter again."),
 	)
 }
 
 // checkRemovedVoter keeps the problem if the missing voter of three was removed, but none was added yet.
-func (d *detector) checkRemovedVoter(q *cluster.Quorum) {
-	if len(q.Voters) != 2 || q.Voters[0].Directory == "" || !d.isOngoing(cluster.KeyVoters) {
+func checkRemovedVoter(d *detect.Detector, q *cluster.Quorum) {
+	if len(q.Voters) != 2 || q.Voters[0].Directory == "" || !d.IsOngoing(cluster.KeyVoters) {
 		return
 	}
-	d.add(cluster.Problem{
+	d.Add(cluster.Problem{
 		Text:    "Only two controllers are voters",
 		Effects: []cluster.Effect{{Text: noSpareController}},
 		Advice: advice.Join(
 			advice.Do("start controller", "Start a third controller, and wait until it has caught up as an observer."),
-			d.addController(),
+			addController(d),
 			advice.Warn("keep controllers", "Do not restart either voter."),
 		),
 	})
 }
 
-func (d *detector) addController() advice.Advice {
+func addController(d *detect.Detector) advice.Advice {
 	credentials := ""
-	if d.snapshot.IsSecured {
+	if d.Snapshot.IsSecured {
 		credentials = " The command also needs admin credentials. Copy the controller's configuration file, add your TLS and SASL client settings, and use the copy."
 	}
 	return advice.Do("add voter", "To add the controller to the quorum, run this command on the controller's host. "+
 		"Replace controller.properties with the path to the controller's configuration file.%s", credentials).
-		Run(advice.Shell(quorumTool, "--bootstrap-server", d.snapshot.BootstrapServer(), "--command-config", "controller.properties", "add-controller"))
+		Run(advice.Shell(quorumTool, "--bootstrap-server", d.Snapshot.BootstrapServer(), "--command-config", "controller.properties", "add-controller"))
 }
 
 func whyMissing(voters []cluster.QuorumReplica, now time.Time) string {

@@ -9,6 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
 // essential is a kind of data without which important alerts cannot fire.
@@ -17,7 +18,7 @@ type essential struct {
 	source    cluster.Source
 	collector string
 	// denial returns what a poll shows about the permission.
-	denial func(d *detector) denial
+	denial func(d *detect.Detector) denial
 }
 
 // denial is the zero value if a poll does not show whether evenkeel may read some data.
@@ -26,23 +27,23 @@ type denial struct {
 	isLifted bool
 	// missing is the ACL whose lack hides all of the data, and disables are the alerts that need it.
 	missing  advice.ACL
-	disables alerts
+	disables detect.Alerts
 }
 
 var essentials = []essential{
-	{"topics", cluster.SourceOffsets, "lag", (*detector).topicDenial},
-	{"consumer groups", cluster.SourceGroups, "lag", (*detector).groupDenial},
-	{"leaders or ISRs", cluster.SourceRegistry, "isr", (*detector).isrDenial},
-	{"min.insync.replicas settings", cluster.SourceConfigs, "configs", (*detector).minISRDenial},
+	{"topics", cluster.SourceOffsets, "lag", topicDenial},
+	{"consumer groups", cluster.SourceGroups, "lag", groupDenial},
+	{"leaders or ISRs", cluster.SourceRegistry, "isr", isrDenial},
+	{"min.insync.replicas settings", cluster.SourceConfigs, "configs", minISRDenial},
 }
 
 var (
-	groupAlerts     = alerts{alert.Lagging, alert.WillLoseMessages}
-	partitionAlerts = alerts{alert.Offline, alert.UnderMinISR, alert.UnderReplicated}
+	groupAlerts     = detect.Alerts{alert.Lagging, alert.WillLoseMessages}
+	partitionAlerts = detect.Alerts{alert.Offline, alert.UnderMinISR, alert.UnderReplicated}
 )
 
 // checkDenials adds the ACLs without which evenkeel sees none of some essential data, whether or not it ever had them.
-func (d *detector) checkDenials() {
+func checkDenials(d *detect.Detector) {
 	for _, e := range essentials {
 		found := e.denial(d)
 		if found.disables == nil {
@@ -52,23 +53,23 @@ func (d *detector) checkDenials() {
 		for _, a := range found.disables {
 			names = append(names, a.Name)
 		}
-		d.addReadFailure(finding{Problem: cluster.Problem{
+		addReadFailure(d, detect.Finding{Problem: cluster.Problem{
 			Key:        cluster.ProblemKey{Subject: string(e.source)},
 			Subject:    e.collector,
 			Visibility: true,
 			Text:       "evenkeel is not authorized to read any " + e.name,
 			Reason:     "its user lacks " + found.missing.String(),
 			Effects:    []cluster.Effect{{Text: "alerts such as " + strings.Join(names, ", ") + " cannot fire"}},
-			Advice:     advice.Join(d.grant(found.missing), advice.Or(optOut(e.source))),
+			Advice:     advice.Join(grant(d, found.missing), advice.Or(optOut(e.source))),
 		}})
 	}
 }
 
-func (d *detector) grant(acl advice.ACL) advice.Advice {
-	user := cmp.Or(d.snapshot.User, "USER")
+func grant(d *detect.Detector, acl advice.ACL) advice.Advice {
+	user := cmp.Or(d.Snapshot.User, "USER")
 	step := advice.Do("grant", "Grant %s to evenkeel's user, which can take five minutes to show. If its principal is not User:%s, change that in the command.",
 		acl, cluster.Printable(user))
-	return step.Run(cluster.Tools(d.snapshot).Allow(user, acl))
+	return step.Run(cluster.Tools(d.Snapshot).Allow(user, acl))
 }
 
 func optOut(source cluster.Source) advice.Advice {
@@ -78,7 +79,7 @@ func optOut(source cluster.Source) advice.Advice {
 	return advice.Do("disable alert", "If you cannot grant it, disable %s in alerts.overrides. It then no longer fires for other failed reads either.", alert.CollectorFailing.Name)
 }
 
-func (d *detector) denialOf(source cluster.Source) denial {
+func denialOf(d *detect.Detector, source cluster.Source) denial {
 	for _, e := range essentials {
 		if e.source == source {
 			return e.denial(d)
@@ -87,59 +88,61 @@ func (d *detector) denialOf(source cluster.Source) denial {
 	return denial{}
 }
 
-func (d *detector) seesDenial(p *cluster.Problem) bool {
-	return d.denialOf(cluster.Source(p.Key.Subject)).isLifted
+func seesDenial(d *detect.Detector, p *cluster.Problem) bool {
+	return denialOf(d, cluster.Source(p.Key.Subject)).isLifted
 }
 
 // isDenied reports whether checkDenials reports a source, so that its single denials need no problems.
-func (d *detector) isDenied(source cluster.Source) bool { return d.denialOf(source).disables != nil }
-
-func (d *detector) hasDeniedRequest(source cluster.Source) bool {
-	return slices.ContainsFunc(d.snapshot.Outcomes[source].Faults, func(f cluster.Fault) bool { return kafka.IsUnauthorized(f.Err) })
+func isDenied(d *detect.Detector, source cluster.Source) bool {
+	return denialOf(d, source).disables != nil
 }
 
-func (d *detector) topicDenial() denial {
-	if d.metadata == nil {
+func hasDeniedRequest(d *detect.Detector, source cluster.Source) bool {
+	return slices.ContainsFunc(d.Snapshot.Outcomes[source].Faults, func(f cluster.Fault) bool { return kafka.IsUnauthorized(f.Err) })
+}
+
+func topicDenial(d *detect.Detector) denial {
+	if d.Metadata == nil {
 		return denial{}
 	}
 	describe := advice.ACL{Operation: "Describe", Resource: advice.AllTopics}
-	if len(d.metadata.Topics) == 0 {
+	if len(d.Metadata.Topics) == 0 {
 		// After a real loss, the brokers also have logs of topics that the metadata lacks.
-		if d.snapshot.HiddenTopics && d.snapshot.LostMetadata == nil {
+		if d.Snapshot.HiddenTopics && d.Snapshot.LostMetadata == nil {
 			return denial{missing: describe, disables: slices.Concat(partitionAlerts, groupAlerts)}
 		}
-		return denial{isLifted: cluster.ShowsDeletions(d.snapshot)}
+		return denial{isLifted: cluster.ShowsDeletions(d.Snapshot)}
 	}
-	for _, p := range d.metadata.Partitions() {
+	for _, p := range d.Metadata.Partitions() {
 		if p.End.Known() {
 			return denial{isLifted: true}
 		}
 	}
 	// ZooKeeper shows all topics, but their offsets come from the brokers.
-	if d.hasDeniedRequest(cluster.SourceOffsets) && !slices.ContainsFunc(d.metadata.Topics, d.hasNoLeaderToAsk) {
+	if hasDeniedRequest(d, cluster.SourceOffsets) && !slices.ContainsFunc(d.Metadata.Topics, func(t cluster.Topic) bool { return hasNoLeaderToAsk(d, t) }) {
 		return denial{missing: describe, disables: groupAlerts}
 	}
-	return denial{isLifted: d.isFullyRead(cluster.SourceOffsets)}
+	return denial{isLifted: isFullyRead(d, cluster.SourceOffsets)}
 }
 
 // hasNoLeaderToAsk reports whether an outage hides if evenkeel may read a topic.
-func (d *detector) hasNoLeaderToAsk(t cluster.Topic) bool {
+func hasNoLeaderToAsk(d *detect.Detector, t cluster.Topic) bool {
 	return t.IsMonitored() && !slices.ContainsFunc(t.Partitions, func(p cluster.Partition) bool {
-		leader := d.snapshot.Broker(p.Leader)
+		leader := d.Snapshot.Broker(p.Leader)
 		return leader != nil && leader.Probe.Answered()
 	})
 }
 
 // mayHideGroups reports whether an empty list of groups is due to ACLs. Without Describe on the cluster, which the disks
 // also need, brokers silently omit the groups that a user may not describe. In KRaft mode, isrDenial reports that ACL.
-func (d *detector) mayHideGroups(groups *cluster.Groups) bool {
-	hasCommits := d.metadata.Topic(cluster.OffsetsTopic) != nil
-	lacksDescribe := d.snapshot.Mode == cluster.ModeZooKeeper && kafka.IsUnauthorized(d.snapshot.Outcomes[cluster.SourceLogDirs].Err)
-	return groups.IsListEmpty && hasCommits && lacksDescribe && !d.isRegistryDenied() && !lacksGroups(d.snapshot)
+func mayHideGroups(d *detect.Detector, groups *cluster.Groups) bool {
+	hasCommits := d.Metadata.Topic(cluster.OffsetsTopic) != nil
+	lacksDescribe := d.Snapshot.Mode == cluster.ModeZooKeeper && kafka.IsUnauthorized(d.Snapshot.Outcomes[cluster.SourceLogDirs].Err)
+	return groups.IsListEmpty && hasCommits && lacksDescribe && !d.IsRegistryDenied() && !detect.LacksGroups(d.Snapshot)
 }
 
-func (d *detector) groupDenial() denial {
-	s := d.snapshot
+func groupDenial(d *detect.Detector) denial {
+	s := d.Snapshot
 	groups, ok := s.Groups.Get()
 	hasConsumers := func(matches func(*cluster.Group) bool) bool {
 		for i := range groups.Groups {
@@ -150,15 +153,15 @@ func (d *detector) groupDenial() denial {
 		return false
 	}
 	switch {
-	case kafka.IsUnauthorized(s.Groups.Err()), ok && d.mayHideGroups(groups):
+	case kafka.IsUnauthorized(s.Groups.Err()), ok && mayHideGroups(d, groups):
 		return denial{missing: advice.ACL{Operation: "Describe", Resource: advice.Cluster}, disables: groupAlerts}
 	case !ok:
 		return denial{}
 	case hasConsumers(func(g *cluster.Group) bool { return !g.OffsetsUnknown }):
 		return denial{isLifted: true}
-	case !d.hasDeniedRequest(cluster.SourceGroups):
+	case !hasDeniedRequest(d, cluster.SourceGroups):
 		return denial{isLifted: len(groups.Unread) == 0 && !slices.Contains(s.UnreadGroupPartitions(), true)}
-	case d.topicDenial().disables != nil:
+	case topicDenial(d).disables != nil:
 		// Brokers deny some groups because of their topics.
 		return denial{}
 	case hasConsumers(func(g *cluster.Group) bool { return !kafka.IsUnauthorized(groups.Unread[g.Name]) }):
@@ -171,30 +174,30 @@ func (d *detector) groupDenial() denial {
 	}
 }
 
-func (d *detector) isrDenial() denial {
-	if d.isRegistryDenied() {
+func isrDenial(d *detect.Detector) denial {
+	if d.IsRegistryDenied() {
 		return denial{missing: advice.ACL{Operation: "Describe", Resource: advice.Cluster}, disables: partitionAlerts}
 	}
-	return denial{isLifted: d.snapshot.Registrations.OK()}
+	return denial{isLifted: d.Snapshot.Registrations.OK()}
 }
 
-func (d *detector) minISRDenial() denial {
+func minISRDenial(d *detect.Detector) denial {
 	switch {
-	case d.metadata == nil, d.snapshot.ZooKeeperUnread:
+	case d.Metadata == nil, d.Snapshot.ZooKeeperUnread:
 		return denial{}
-	case d.metadata.LeadersOnly:
+	case d.Metadata.LeadersOnly:
 		// These brokers report no ISRs, so the setting would be of no use.
 		return denial{isLifted: true}
-	case len(d.metadata.Topics) == 0, slices.ContainsFunc(d.metadata.Topics, func(t cluster.Topic) bool { return t.MinISR > 0 }):
+	case len(d.Metadata.Topics) == 0, slices.ContainsFunc(d.Metadata.Topics, func(t cluster.Topic) bool { return t.MinISR > 0 }):
 		return denial{isLifted: true}
-	case d.hasDeniedRequest(cluster.SourceConfigs):
-		return denial{missing: advice.ACL{Operation: "DescribeConfigs", Resource: advice.AllTopics}, disables: alerts{alert.UnderMinISR, alert.WillLoseMessages}}
+	case hasDeniedRequest(d, cluster.SourceConfigs):
+		return denial{missing: advice.ACL{Operation: "DescribeConfigs", Resource: advice.AllTopics}, disables: detect.Alerts{alert.UnderMinISR, alert.WillLoseMessages}}
 	default:
-		return denial{isLifted: d.isFullyRead(cluster.SourceConfigs)}
+		return denial{isLifted: isFullyRead(d, cluster.SourceConfigs)}
 	}
 }
 
-func (d *detector) isFullyRead(source cluster.Source) bool {
-	o := d.snapshot.Outcomes[source]
-	return o.Err == nil && len(o.Faults)+len(o.Passing) == 0 && !d.snapshot.ZooKeeperUnread
+func isFullyRead(d *detect.Detector, source cluster.Source) bool {
+	o := d.Snapshot.Outcomes[source]
+	return o.Err == nil && len(o.Faults)+len(o.Passing) == 0 && !d.Snapshot.ZooKeeperUnread
 }

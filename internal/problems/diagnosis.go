@@ -12,6 +12,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
 // Diagnosis is what the notification of an alert says about its problem.
@@ -86,7 +87,7 @@ func diagnoseAlerts(all []cluster.Problem, clusterName, externalURL string) map[
 	}
 	diagnoses := make(map[lifecycle.AlertKey]Diagnosis, len(causes))
 	for key, problems := range causes {
-		isNew := func(p *cluster.Problem) bool { return states[key].Start.Sub(p.Since) <= outageMargin }
+		isNew := func(p *cluster.Problem) bool { return states[key].Start.Sub(p.Since) <= detect.OutageMargin }
 		first := problems[max(slices.IndexFunc(problems, isNew), 0)]
 		d := diagnose(withLaterFirst(*first, states[key].Later))
 		if more := len(problems) - 1; more > 0 {
@@ -132,13 +133,13 @@ func OwnAlert(state cluster.AlertState) string {
 func Summary(state cluster.AlertState, clusterName string) string {
 	// Anybody can name a group, and a line break in the name would add a line to the notification.
 	names := strings.NewReplacer("CLUSTER", clusterName, "SUBJECT", cluster.Printable(state.Subject))
-	return names.Replace(builtInAlerts[cmp.Or(state.Stage, state.Name)].Summary)
+	return names.Replace(detect.BuiltInAlerts[cmp.Or(state.Stage, state.Name)].Summary)
 }
 
 // withLaterFirst begins the texts of a problem with a later failure, which may be nil. The problem may include much
 // older ones.
 func withLaterFirst(p cluster.Problem, later *cluster.LaterFailure) *cluster.Problem {
-	if later == nil || later.Culprits == "" || builtInAlerts[later.Alert].Label != "" {
+	if later == nil || later.Culprits == "" || detect.BuiltInAlerts[later.Alert].Label != "" {
 		return &p
 	}
 	p.Text = "New: " + later.Culprits + ". " + p.Text

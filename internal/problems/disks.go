@@ -11,6 +11,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/problems/explain"
 )
 
 const (
@@ -21,39 +23,30 @@ const (
 	diskCriticalPercent = 1
 )
 
-// diskNearlyFull is the state of a problem whose disk may stop the broker before its next report.
-const diskNearlyFull = "nearly full"
-
 // checkDisks adds the disks that will soon be full. It also adds failed log directories without offline replicas,
 // because only the next report of the broker can end that problem.
-func (d *detector) checkDisks(b *cluster.Broker) {
-	if b.HasFailedLogDir() && d.find(cluster.KindLogDir.OfBroker(b.ID)) == nil {
-		d.addFailedLogDirs(cluster.KindDisk, b)
+func checkDisks(d *detect.Detector, b *cluster.Broker) {
+	if b.HasFailedLogDir() && d.Find(cluster.KindLogDir.OfBroker(b.ID)) == nil {
+		addFailedLogDirs(d, cluster.KindDisk, b)
 	}
 	for _, disk := range cluster.Disks(b.LogDirs) {
 		if disk.Total > 0 {
-			d.checkSpace(b, disk)
+			checkSpace(d, b, disk)
 		}
 	}
 }
 
-func (d *detector) seesDisks(b *cluster.Broker) bool {
-	return b.LogDirs != nil || d.snapshot.SkipsLogDirs || d.snapshot.IsDecommissioned(b)
-}
-
-// fillingDisk is a disk that is nearly full, or will soon be.
-type fillingDisk struct {
-	broker int32
-	disk   *cluster.Disk
+func seesDisks(d *detect.Detector, b *cluster.Broker) bool {
+	return b.LogDirs != nil || d.Snapshot.SkipsLogDirs || d.Snapshot.IsDecommissioned(b)
 }
 
 // checkSpace adds a disk that is nearly full, or will soon be.
-func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
+func checkSpace(d *detect.Detector, b *cluster.Broker, disk *cluster.Disk) {
 	left := cluster.Forever
 	if !disk.Full.IsZero() {
-		left = disk.Full.Sub(d.snapshot.Finished)
+		left = disk.Full.Sub(d.Snapshot.Finished)
 	}
-	threshold := d.alerts[alert.DiskFilling.Name].Threshold
+	threshold := d.Alerts[alert.DiskFilling.Name].Threshold
 	percent := func(bytes int64) float64 { return 100 * float64(bytes) / float64(disk.Total) }
 	isLow := percent(disk.Usable) < threshold
 	// Each deleted segment frees some space for a while.
@@ -67,64 +60,41 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 	}
 	key := cluster.KindDisk.OfBroker(b.ID)
 	key.Item = disk.Path
-	d.filling = append(d.filling, fillingDisk{broker: b.ID, disk: disk})
-	if !isLow && left >= cluster.DiskWarningTime && !d.isOngoing(key) {
+	d.Filling = append(d.Filling, detect.FillingDisk{Broker: b.ID, Disk: disk})
+	if !isLow && left >= cluster.DiskWarningTime && !d.IsOngoing(key) {
 		return
 	}
-	p := finding{ObjectiveSeverity: "warning", Problem: cluster.Problem{
+	p := detect.Finding{ObjectiveSeverity: "warning", Problem: cluster.Problem{
 		Key:     key,
 		Text:    b.Name() + " has a disk that is nearly full",
 		Figures: []cluster.Figure{cluster.SizeFigure("Free space", disk.Usable)},
 		Effects: []cluster.Effect{{Text: "when the disk is full, the broker will shut down or take the log directory offline"}},
-		Advice:  advice.Join(keepSegments, d.howToFree(b.ID, disk)),
+		Advice:  advice.Join(explain.KeepSegments, howToFree(d, b.ID, disk)),
 	}}
 	p.Reason, p.Steady.Reason = spaceOf(disk)
 	if left > 0 && left < diskResolvedTime {
-		p.forecast(b.Name()+" has a disk that will be full", "at "+cluster.InUTC(disk.Full), "Time until the disk is full", left)
+		p.Forecast(b.Name()+" has a disk that will be full", "at "+cluster.InUTC(disk.Full), "Time until the disk is full", left)
 	}
 	if left < diskCriticalTime || percent(disk.Usable) < min(threshold, diskCriticalPercent) {
 		p.ObjectiveSeverity = "critical"
 	}
 	if isLow || left < diskCriticalTime {
-		p.State = diskNearlyFull
+		p.State = explain.DiskNearlyFull
 	}
-	d.addFinding(p)
-}
-
-// explainFullDisks puts freeing space first if one of the brokers has stopped responding with a nearly full disk. Such a
-// broker reports no disks, but their problems last until it does.
-func (d *detector) explainFullDisks(p *finding, brokers ...cluster.Broker) {
-	var disks []string
-	for _, old := range d.before.Problems() {
-		if old.State != diskNearlyFull {
-			continue
-		}
-		id := brokerID(old.Key.Subject)
-		if slices.ContainsFunc(brokers, func(b cluster.Broker) bool { return b.ID == id && b.Probe.LeadsNowhere() }) {
-			disks = append(disks, fmt.Sprintf("%s on broker %d", old.Key.Item, id))
-		}
-	}
-	if len(disks) == 0 {
-		return
-	}
-	slices.Sort(disks)
-	names := cluster.FirstNames(disks).String()
-	p.Reason = cluster.JoinReasons(p.Reason, "disk space was running out for "+names)
-	free := advice.Do("free space", "First free up or add disk space for %s, because a broker cannot run with a full disk.", names)
-	p.Advice = advice.Join(free, keepSegments, p.Advice)
+	d.AddFinding(p)
 }
 
 // canMoveReplicas reports whether another broker may be able to take one of a broker's replicas.
-func (d *detector) canMoveReplicas(from int32) bool {
-	if !d.seesAllPartitions() {
-		return !d.hasOneBroker()
+func canMoveReplicas(d *detect.Detector, from int32) bool {
+	if !d.SeesAllPartitions() {
+		return !d.HasOneBroker()
 	}
-	for i := range d.snapshot.Brokers {
-		to := &d.snapshot.Brokers[i]
-		if to.IsDown() || d.lacksSpace(to) {
+	for i := range d.Snapshot.Brokers {
+		to := &d.Snapshot.Brokers[i]
+		if to.IsDown() || lacksSpace(d, to) {
 			continue
 		}
-		for _, p := range d.metadata.Partitions() {
+		for _, p := range d.Metadata.Partitions() {
 			if slices.Contains(p.Replicas, from) && !slices.Contains(p.Replicas, to.ID) {
 				return true
 			}
@@ -134,8 +104,8 @@ func (d *detector) canMoveReplicas(from int32) bool {
 }
 
 // lacksSpace reports whether all disks of a broker are known to be nearly full.
-func (d *detector) lacksSpace(b *cluster.Broker) bool {
-	threshold := d.alerts[alert.DiskFilling.Name].Threshold
+func lacksSpace(d *detect.Detector, b *cluster.Broker) bool {
+	threshold := d.Alerts[alert.DiskFilling.Name].Threshold
 	return len(b.LogDirs) > 0 && !slices.ContainsFunc(b.LogDirs, func(dir cluster.LogDir) bool {
 		return !dir.Failed && 100*float64(dir.Usable) >= threshold*float64(dir.Total)
 	})
@@ -177,13 +147,11 @@ func contentName(topic string) string {
 	}
 }
 
-var keepSegments = advice.DataLoss("keep segments", "Never delete the *.log files in a Kafka log directory, because they contain message data.")
-
 // howToFree returns what to do about the greatest cause.
-func (d *detector) howToFree(broker int32, disk *cluster.Disk) advice.Advice {
+func howToFree(d *detect.Detector, broker int32, disk *cluster.Disk) advice.Advice {
 	target := fmt.Sprintf("%s on broker %d", disk.Path, broker)
 	addSpace := advice.Do("add space", "Add disk space for %s.", target)
-	if d.canMoveReplicas(broker) {
+	if canMoveReplicas(d, broker) {
 		addSpace = advice.Do("add space", "Add disk space for %s, or move replicas to brokers that have enough free space.", target)
 	}
 	otherFiles := advice.Do("check other files", "Check whether the disk for %s is filling up with files outside the Kafka log directories, "+
@@ -201,17 +169,17 @@ func (d *detector) howToFree(broker int32, disk *cluster.Disk) advice.Advice {
 	case g.IsCopied:
 		return advice.Do("add space or cancel", "Add disk space for %s, or cancel the reassignment of topic %s if its old replicas are in sync.", target, g.Topic)
 	}
-	t := d.metadata.Topic(g.Topic)
+	t := d.Metadata.Topic(g.Topic)
 	// Compacted topics hold state, and so do the topics of Kafka and its tools, whose names start with an underscore.
 	if t == nil || t.Settings.CleanupPolicy != "delete" || strings.HasPrefix(t.Name, "_") {
 		return addSpace
 	}
-	return advice.Join(addSpace, d.howToShorten(t, float64(disk.Logs[g.Topic].Bytes)/g.Rate))
+	return advice.Join(addSpace, howToShorten(d, t, float64(disk.Logs[g.Topic].Bytes)/g.Rate))
 }
 
 // howToShorten returns the command that halves what a topic keeps on the disks, and what it costs. At its pace, the
 // topic has grown to its size within some seconds.
-func (d *detector) howToShorten(t *cluster.Topic, seconds float64) advice.Advice {
+func howToShorten(d *detect.Detector, t *cluster.Topic, seconds float64) advice.Advice {
 	retention := t.Settings.OnDisk()
 	stored := time.Duration(min(seconds, cmp.Or(retention.Time, cluster.Forever).Seconds())) * time.Second
 	half := (stored / 2).Truncate(time.Minute)
@@ -224,7 +192,7 @@ func (d *detector) howToShorten(t *cluster.Topic, seconds float64) advice.Advice
 	if half == 0 {
 		return advice.Do("stop producers", "Until more space is available, stop producing to topic %s.", t.Name)
 	}
-	command := cluster.Tools(d.snapshot).SetConfig(t.Name, retention.Key, half.Milliseconds())
+	command := cluster.Tools(d.Snapshot).SetConfig(t.Name, retention.Key, half.Milliseconds())
 	if t.Settings.Local.Key != "" {
 		return advice.Or(advice.Do("shorten local retention", "Reduce local retention for topic %s to %s. Older messages remain in tiered storage.",
 			t.Name, cluster.Duration(half)).Run(command))

@@ -10,46 +10,48 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/problems/explain"
 )
 
 // checkImbalance adds that an election would restore preferred leaders. If the preferred leader
 // is not available, its broker is the problem.
-func (d *detector) checkImbalance() {
-	imbalanced := d.snapshot.History.Imbalanced
-	if imbalanced == 0 || !d.partitionsKnown() {
+func checkImbalance(d *detect.Detector) {
+	imbalanced := d.Snapshot.History.Imbalanced
+	if imbalanced == 0 || !d.PartitionsKnown() {
 		return
 	}
-	p := finding{Count: &imbalanced, Tolerated: d.alerts[alert.LeadershipImbalanced.Name].After, Problem: cluster.Problem{
+	p := detect.Finding{Count: &imbalanced, Tolerated: d.Alerts[alert.LeadershipImbalanced.Name].After, Problem: cluster.Problem{
 		Text: "Leadership is imbalanced",
 		Effects: []cluster.Effect{{
 			Text: cluster.Partitions(imbalanced, "is", "are") + " not led by the preferred leader, so some brokers are doing more work than others",
 		}},
 	}}
 	// After a pause, the problem is older than its alert.
-	p.DelayStart = cmp.Or(d.alertStart(alert.LeadershipImbalanced), d.snapshot.Finished)
+	p.DelayStart = cmp.Or(d.AlertStart(alert.LeadershipImbalanced), d.Snapshot.Finished)
 	// In a roll or a series of reassignments, some partitions are always waiting, but none for long.
-	starts := slices.SortedFunc(maps.Values(d.snapshot.History.ElectableSince), time.Time.Compare)
+	starts := slices.SortedFunc(maps.Values(d.Snapshot.History.ElectableSince), time.Time.Compare)
 	if len(starts) > 0 && starts[0].After(p.DelayStart) {
 		p.DelayStart = starts[0]
 	}
-	for id, since := range d.snapshot.History.ElectableSince {
+	for id, since := range d.Snapshot.History.ElectableSince {
 		start := slices.MaxFunc([]time.Time{since, p.DelayStart}, time.Time.Compare)
-		p.Culprits = append(p.Culprits, lifecycle.Observation{Culprit: brokerCulprit(id, ""), DelayStart: start})
+		p.Culprits = append(p.Culprits, lifecycle.Observation{Culprit: detect.BrokerCulprit(id, ""), DelayStart: start})
 	}
-	if d.snapshot.Finished.Before(d.snapshot.PausedUntil) {
-		p.Excuse = cluster.Decision{Rule: cluster.RulePause, Time: d.snapshot.PausedUntil}
+	if d.Snapshot.Finished.Before(d.Snapshot.PausedUntil) {
+		p.Excuse = cluster.Decision{Rule: cluster.RulePause, Time: d.Snapshot.PausedUntil}
 	}
 	// Several brokers that are down block the elections, too.
-	if len(cluster.BrokerIDs(d.snapshot, d.isAnnouncedDown)) > 1 {
+	if len(cluster.BrokerIDs(d.Snapshot, d.IsAnnouncedDown)) > 1 {
 		p.Excuse = cluster.Decision{Rule: cluster.RuleMaintenance}
 	}
-	if d.electionStuck() {
+	if electionStuck(d) {
 		p.Reason = "an earlier election is stuck and is blocking new elections"
-		p.Advice.Add(d.unblockElections(), advice.Do("elect", "Run evenkeel elect."))
+		p.Advice.Add(unblockElections(d), advice.Do("elect", "Run evenkeel elect."))
 	} else {
 		p.Advice = advice.Do("plan election", "Run evenkeel elect --dry-run to see which leaders can be elected, and what is blocking the others.")
 	}
-	d.addFinding(p)
+	d.AddFinding(p)
 }
 
 // ExplainImbalance gives the imbalance its reason and its advice. That is a step of its own after [Tracker.Update],
@@ -86,45 +88,45 @@ const idRestartController advice.ID = "restart controller"
 // hundred partitions.
 const stuckElection = 5 * time.Minute
 
-func (d *detector) electionStuck() bool {
-	s := d.snapshot
+func electionStuck(d *detect.Detector) bool {
+	s := d.Snapshot
 	controller, _ := s.Controller.Get()
 	return controller.Exists && s.ElectionPending && !s.ElectionRequested.IsZero() && s.Finished.Sub(s.ElectionRequested) > stuckElection
 }
 
 // checkStuckElection adds an election in ZooKeeper that the controller does not process. Up to Kafka 2.1,
 // one that names a missing partition blocks it. Another controller removes it.
-func (d *detector) checkStuckElection() {
-	if !d.electionStuck() {
+func checkStuckElection(d *detect.Detector) {
+	if !electionStuck(d) {
 		return
 	}
-	d.add(cluster.Problem{
+	d.Add(cluster.Problem{
 		Severity: cluster.SeverityInfo,
-		Since:    d.snapshot.ElectionRequested,
+		Since:    d.Snapshot.ElectionRequested,
 		Text:     "A preferred leader election is stuck",
 		Reason:   "the controller is not processing /admin/preferred_replica_election",
 		Effects:  []cluster.Effect{{Text: "all other preferred leader elections are blocked"}},
-		Advice:   d.unblockElections(),
+		Advice:   unblockElections(d),
 	})
 }
 
-func (d *detector) unblockElections() advice.Advice {
-	controller, _ := d.snapshot.Controller.Get()
+func unblockElections(d *detect.Detector) advice.Advice {
+	controller, _ := d.Snapshot.Controller.Get()
 	return advice.Join(
-		d.checkRestart(controller.ID),
+		explain.CheckRestart(d, controller.ID),
 		advice.Start(idRestartController, "Restart broker %d, which is the active controller.", controller.ID),
 		advice.Warn("keep election znode", "Do not delete /admin/preferred_replica_election yourself. The next controller will remove it."),
 	)
 }
 
 // checkElection adds that evenkeel could not restore preferred leaders.
-func (d *detector) checkElection() {
-	e := d.snapshot.FailedElection
+func checkElection(d *detect.Detector) {
+	e := d.Snapshot.FailedElection
 	if e == nil {
 		return
 	}
 	failed := cluster.Names{First: e.Partitions[:min(cluster.MaxNames, len(e.Partitions))], Count: e.Count}
-	d.add(cluster.Problem{
+	d.Add(cluster.Problem{
 		Since:  e.Ended,
 		Text:   "A preferred leader election failed",
 		Reason: e.Reason,

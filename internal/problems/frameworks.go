@@ -4,6 +4,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/frameworks"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
 var checkMirror = advice.Do("check mirror", "Check that MirrorMaker is running and can reach both clusters, and search its log for a failed task. "+
@@ -48,9 +49,9 @@ func mirrorStopped(source string) string {
 
 // stoppedMirror returns the source cluster if no MirrorMaker process is left in a group, or else "". MirrorMaker also
 // has a group for the opposite direction, in which it may copy nothing.
-func (d *detector) stoppedMirror(g *cluster.Group) string {
+func stoppedMirror(d *detect.Detector, g *cluster.Group) string {
 	source := frameworks.MirrorWorkers.Match(g.Name)
-	if g.Members != 0 || d.metadata.Topic(frameworks.MirrorHeartbeats.Name(source)) == nil {
+	if g.Members != 0 || d.Metadata.Topic(frameworks.MirrorHeartbeats.Name(source)) == nil {
 		return ""
 	}
 	return source
@@ -68,10 +69,10 @@ func explainHeartbeats(p *cluster.Problem, topic, source string) {
 }
 
 // checkMirrors adds a note for each mirror whose stop would trigger no alert.
-func (d *detector) checkMirrors() {
-	for _, checkpoints := range d.snapshot.Traffic.UnwatchedMirrors {
+func checkMirrors(d *detect.Detector) {
+	for _, checkpoints := range d.Snapshot.Traffic.UnwatchedMirrors {
 		source := frameworks.MirrorCheckpoints.Match(checkpoints)
-		d.add(cluster.Problem{
+		d.Add(cluster.Problem{
 			Key: cluster.ProblemKey{Subject: checkpoints}, Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "evenkeel may not notice if mirroring from " + cluster.Printable(source) + " stops",
 			Reason: "topic " + checkpoints + " has MirrorMaker's checkpoints, but evenkeel sees no topic " + frameworks.MirrorHeartbeats.Name(source),

@@ -8,6 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
 const idAllowBatches advice.ID = "raise objective"
@@ -304,12 +305,12 @@ func deleteOffsets(s *cluster.Snapshot, g *cluster.Group, topic string) advice.C
 }
 
 // addWait adds how long the oldest unread message has waited, and how long is usual.
-func (p *finding) addWait(g *cluster.Group) {
+func addWait(p *detect.Finding, g *cluster.Group) {
 	waited := cluster.Duration(g.Waited.Duration())
 	figure := cluster.TimeFigure("Time lag", g.Waited.Duration()+g.RetryDelay)
 	if g.MayHaveWaitedLonger {
 		waited = "at least " + waited
-		figure.Name += atLeast
+		figure.Name += detect.AtLeast
 	}
 	comparison := "over "
 	if g.Waited.Duration() <= g.MaxLag {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
 // Groups that stop together usually have one cause. Their problems stay apart, because teams route alerts by group.
@@ -26,16 +26,16 @@ var findCommonCause = advice.Do("find common cause", "First look for a common ca
 // stoppedGroup is a group that commits nothing, for a reason that evenkeel does not know.
 type stoppedGroup struct {
 	*cluster.Group
-	problem *finding
+	problem *detect.Finding
 	at      time.Time
 }
 
 // relateStoppedGroups adds to the problems of groups how many others stopped with them.
-func (d *detector) relateStoppedGroups() {
+func relateStoppedGroups(d *detect.Detector) {
 	var stopped []stoppedGroup
-	for _, p := range d.problems {
-		if g := cluster.JudgedGroup(d.snapshot, p.Key.Subject); g != nil && p.Key.Kind == cluster.KindGroup && p.State != stateInOutage {
-			if at := stopTime(g); !at.IsZero() && d.snapshot.Finished.Sub(at) > stoppedWithin {
+	for _, p := range d.Problems {
+		if g := cluster.JudgedGroup(d.Snapshot, p.Key.Subject); g != nil && p.Key.Kind == cluster.KindGroup && p.State != stateInOutage {
+			if at := stopTime(g); !at.IsZero() && d.Snapshot.Finished.Sub(at) > stoppedWithin {
 				stopped = append(stopped, stoppedGroup{g, p, at})
 			}
 		}
@@ -50,7 +50,7 @@ func (d *detector) relateStoppedGroups() {
 			stopped = stopped[1:]
 			continue
 		}
-		d.relate(stopped[:n])
+		relate(d, stopped[:n])
 		stopped = stopped[n:]
 	}
 }
@@ -70,12 +70,12 @@ func stopTime(g *cluster.Group) time.Time {
 	}
 }
 
-func (d *detector) relate(groups []stoppedGroup) {
-	shared := d.describeShared(groups)
+func relate(d *detect.Detector, groups []stoppedGroup) {
+	shared := describeShared(d, groups)
 	outage := &cluster.SharedOutage{Reason: "they were last seen working at about " + cluster.InUTC(groups[0].at) + shared}
 	for _, g := range groups {
 		p := g.problem
-		p.surroundReason(fmt.Sprintf("%s other groups stopped at the same time%s", cluster.Count(len(groups)-1), shared), "")
+		p.SurroundReason(fmt.Sprintf("%s other groups stopped at the same time%s", cluster.Count(len(groups)-1), shared), "")
 		// A loss of messages is more urgent, and has its own advice.
 		if p.State == stateStuck || p.State == stateLate {
 			p.Outage = outage
@@ -85,10 +85,10 @@ func (d *detector) relate(groups []stoppedGroup) {
 }
 
 // describeShared returns what all groups have in common, as the end of a sentence.
-func (d *detector) describeShared(groups []stoppedGroup) string {
+func describeShared(d *detect.Detector, groups []stoppedGroup) string {
 	first := groups[0]
 	hasOneHost := first.Host != ""
-	hasOneCoordinator := d.brokers > 1 && !first.InZooKeeper
+	hasOneCoordinator := d.Brokers > 1 && !first.InZooKeeper
 	readers := map[string]int{}
 	var topics cluster.Names
 	for _, g := range groups {
@@ -119,60 +119,8 @@ func (d *detector) describeShared(groups []stoppedGroup) string {
 	return ", and share " + strings.Join(shared, " and ")
 }
 
-// maxFoldedNames limits the groups that one problem names.
-const maxFoldedNames = 10
-
-// isCovered reports whether a problem is a part that adds nothing to the problems that are listed above it.
-func isCovered(p *cluster.Problem, above []cluster.Problem) bool {
-	// A part comes first if its greater problem is still tolerated.
-	if !p.Part || !p.Observed || len(above) == 0 {
-		return false
-	}
-	listed := lifecycle.AlertStates(above)
-	return !slices.ContainsFunc(p.ActiveAlerts(), func(a cluster.AlertState) bool {
-		return !listed[lifecycle.AlertKey{Name: a.Name, Subject: a.Subject}].Active
-	})
-}
-
-// Fold returns sorted problems as the status page and evenkeel check list them. Covered parts are left out. Groups that
-// stopped together are one problem, with the place and the severity of the worst.
-func Fold(all []cluster.Problem) (folded []cluster.Problem) {
-	names := map[*cluster.SharedOutage][]string{}
-	firstAlerts := map[*cluster.SharedOutage]*cluster.ExpectedAlert{}
-	for _, p := range all {
-		if isCovered(&p, folded) {
-			continue
-		}
-		if p.Outage != nil {
-			names[p.Outage] = append(names[p.Outage], cluster.Printable(p.Subject))
-			firstAlerts[p.Outage] = earlier(firstAlerts[p.Outage], p.ExpectedAlert)
-		}
-		if len(names[p.Outage]) <= 1 {
-			folded = append(folded, p)
-		}
-	}
-	for i := range folded {
-		p := &folded[i]
-		if n := len(names[p.Outage]); n > 1 {
-			listed := cluster.Names{First: names[p.Outage][:min(n, maxFoldedNames)], Count: n}
-			p.Subject = ""
-			p.Text = cluster.Count(n) + " consumer groups stopped together"
-			p.Reason = p.Outage.Reason
-			p.Steady = cluster.SteadyTexts{}
-			p.ExpectedAlert = firstAlerts[p.Outage]
-			if p.Decision.Rule == cluster.RuleExpected {
-				p.Decision.Alert = p.ExpectedAlert.Name
-				p.Decision.Time = p.ExpectedAlert.Fires
-			}
-			p.Effects = []cluster.Effect{cluster.Listed(cluster.AffectedGroups, listed.Effect("messages are waiting for each of these groups"))}
-			cluster.SetAdvice(p, advice.Join(findCommonCause, advice.Do("check consumers", "Check that the consumers are running, and look for errors in their logs.")))
-		}
-	}
-	return folded
-}
-
-// earlier returns the alert that fires first. Either may be nil.
-func earlier(a, b *cluster.ExpectedAlert) *cluster.ExpectedAlert {
+// earlierAlert returns the alert that fires first. Either may be nil.
+func earlierAlert(a, b *cluster.ExpectedAlert) *cluster.ExpectedAlert {
 	if a == nil || b == nil {
 		return cmp.Or(a, b)
 	}

@@ -1,4 +1,4 @@
-package problems
+package problems_test
 
 import (
 	"slices"
@@ -9,6 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // In each case, broker 3 has a fault, and the replica on broker 2 is out of sync too.
@@ -43,7 +44,7 @@ func TestLagBesideAnotherFault(t *testing.T) {
 			c.change(s, p)
 			metadata, _ := s.Metadata.Get()
 			s.Summary = cluster.Summarize(metadata, s.Brokers)
-			current, _, _ := new(Tracker).Update(s)
+			current, _, _ := new(problems.Tracker).Update(s)
 			has := func(key cluster.ProblemKey) bool {
 				return slices.ContainsFunc(current, func(p cluster.Problem) bool { return p.Key == key })
 			}
@@ -61,7 +62,7 @@ func TestImpactsFollowCircumstances(t *testing.T) {
 			s = clustertest.WithDown(s, id)
 			s.Broker(id).DownSince = s.Finished
 		}
-		tracker := Tracker{Table: alert.Defaults(), Accepted: config.Risks{Accept: []config.AcceptedRisk{{Kind: "broker_loss"}}}}
+		tracker := problems.Tracker{Table: alert.Defaults(), Accepted: config.Risks{Accept: []config.AcceptedRisk{{Kind: "broker_loss"}}}}
 		if disabled != nil {
 			overridden := *disabled
 			overridden.Disabled = true

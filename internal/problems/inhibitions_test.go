@@ -1,9 +1,7 @@
-package problems
+package problems_test
 
 import (
-	"fmt"
 	"os"
-	"slices"
 	"testing"
 	"time"
 
@@ -11,6 +9,9 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
 )
 
 func withoutAlert(name string) alert.Table {
@@ -28,12 +29,12 @@ func TestOnlyEnabledAlertsInhibit(t *testing.T) {
 	blind := clustertest.Unreadable(0, os.ErrDeadlineExceeded)
 	blind.Outcomes[cluster.SourcePartitions] = cluster.Outcome{Err: cluster.ErrDepends}
 	blind.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "zk", Mode: cluster.ModeUnreachable, Status: cluster.ServerTimeout}}}
-	for s, pair := range map[*cluster.Snapshot]alerts{
+	for s, pair := range map[*cluster.Snapshot]detect.Alerts{
 		combined: {alert.BrokerDown, alert.QuorumAtRisk},
 		blind:    {alert.ZooKeeperQuorumLost, alert.StatusUnknown},
 	} {
 		for i, table := range []alert.Table{alert.Defaults(), withoutAlert(pair[0].Name)} {
-			current, _, _ := (&Tracker{Table: table}).Update(s)
+			current, _, _ := (&problems.Tracker{Table: table}).Update(s)
 			if active := lifecycle.ActiveAlerts(current); len(active) != 1 || active[0].Name != pair[i].Name {
 				t.Errorf("got %+v, want only %s", active, pair[i].Name)
 			}
@@ -41,31 +42,13 @@ func TestOnlyEnabledAlertsInhibit(t *testing.T) {
 	}
 }
 
-func TestNewKindWithThresholdAlerts(t *testing.T) {
-	d := &detector{alerts: alert.Defaults(), kind: &kind{name: "new", alerts: alerts{alert.WritesSlow}}}
-	if p := d.add(cluster.Problem{}); !slices.Equal(p.Conditions, []string{alert.WritesSlow.Name}) {
-		t.Errorf("got %v", p.Conditions)
-	}
-}
-
-func TestSlowWritesNeedOnlyTheirOwnBrokers(t *testing.T) {
-	var tracker Tracker
-	for i, records := range []*cluster.EndToEnd{{AckTime: 3 * time.Second}, nil, {AckTime: time.Millisecond}} {
-		s := clustertest.InRacks("--", clustertest.OnBrokers("t", 1, 1))
-		s.Probing = &cluster.Probing{}
-		s.Broker(1).EndToEnd = records
-		current, _, _ := tracker.Update(s)
-		clustertest.Equal(t, fmt.Sprint("poll ", i), len(current) > 0, i < 2)
-	}
-}
-
 func TestUncheckedForADay(t *testing.T) {
-	tracker := &Tracker{}
+	tracker := &problems.Tracker{}
 	s := clustertest.WithDown(clustertest.InRacks("--", clustertest.OnBrokers("t", 1, 1, 2)), 2)
 	s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{clustertest.LateGroup("billing")}})
 	tracker.Update(s)
 	poll := func(at time.Duration) string {
-		return describeProblems(tracker, clustertest.Unreadable(at, os.ErrDeadlineExceeded))
+		return problemstest.Describe(tracker, clustertest.Unreadable(at, os.ErrDeadlineExceeded))
 	}
 	poll(time.Hour)
 	clustertest.WantText(t, poll(24*time.Hour), "!over a day")

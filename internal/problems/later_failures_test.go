@@ -1,4 +1,4 @@
-package problems
+package problems_test
 
 import (
 	"cmp"
@@ -19,7 +19,10 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/replication"
+	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
 )
 
 // messyCluster returns a cluster of twelve brokers with faults such as "down1". Broker 0 leads a partition that all
@@ -107,7 +110,7 @@ func addOtherFault(s *cluster.Snapshot, fault string) {
 	case "broken":
 		s.Components[cluster.Component(value)] = os.ErrInvalid
 	case "announced":
-		s.Maintenance = append(s.Maintenance, cluster.Announcement{Node: value, Since: clustertest.T0, Until: clustertest.T0.Add(day)})
+		s.Maintenance = append(s.Maintenance, cluster.Announcement{Node: value, Since: clustertest.T0, Until: clustertest.T0.Add(problemstest.Day)})
 	case "isr-unknown":
 		s.Summary.StatesKnown = false
 	case "no-metadata":
@@ -122,18 +125,18 @@ func addOtherFault(s *cluster.Snapshot, fault string) {
 	case "metadata":
 		s.LostMetadata = &cluster.LostMetadata{IsReplaced: value == "replaced"}
 	case "expires":
-		chain := cluster.Chain{Holder: "0", Certificates: []cluster.Certificate{certificate(365*day, after)}}
+		chain := cluster.Chain{Holder: "0", Certificates: []cluster.Certificate{problemstest.Certificate(365*problemstest.Day, after)}}
 		if value == "" {
 			chain.Certificates = nil
 		}
 		s.Certificates = map[cluster.CertificateRole][]cluster.Chain{cluster.RoleBroker: append(s.Certificates[cluster.RoleBroker], chain)}
 	case "copying":
 		progress := cluster.CatchUp{Since: s.Finished, Measured: clustertest.T0, Progressed: s.Finished, FirstGap: 100, Gap: 1}
-		s.History.CatchUps = map[int32]cluster.CatchUp{7: {}, brokerID(value): progress}
+		s.History.CatchUps = map[int32]cluster.CatchUp{7: {}, detect.BrokerID(value): progress}
 	case "silent":
 		s.Traffic.Topics = map[string]cluster.TopicTraffic{"t01": {IsCurrent: true, MaxSilence: time.Minute, Severity: "warning", SilentSince: at}}
 	case "unready":
-		f := cluster.Fault{Target: cluster.BrokerTarget(brokerID(value)), Reason: cluster.ReasonRetriable, Err: sarama.ErrOffsetNotAvailable}
+		f := cluster.Fault{Target: cluster.BrokerTarget(detect.BrokerID(value)), Reason: cluster.ReasonRetriable, Err: sarama.ErrOffsetNotAvailable}
 		s.Outcomes[cluster.SourceOffsets] = cluster.Outcome{Faults: []cluster.Fault{f}}
 	case "group":
 		g := clustertest.LateGroup("g")
@@ -149,7 +152,7 @@ func addOtherFault(s *cluster.Snapshot, fault string) {
 // playFaults plays phases such as "5m down1, 10m down1 down2". It returns when Alertmanager sees which new alert.
 // Unless restart is nil, it edits the state with which evenkeel restarts after each poll.
 func playFaults(t *testing.T, table alert.Table, script string, restart func(*lifecycle.Saved)) (string, *cluster.Snapshot) {
-	tracker := &Tracker{Table: table}
+	tracker := &problems.Tracker{Table: table}
 	var replicas replication.Tracker
 	lastFired := map[string]time.Time{}
 	var notifications []string
@@ -172,13 +175,13 @@ func playFaults(t *testing.T, table alert.Table, script string, restart func(*li
 				if s.Finished.Before(a.Fires) {
 					continue
 				}
-				clustertest.Equal(t, labels, a.Severity, cmp.Or(table[a.Name].Severity, table[OwnAlert(a)].Severity, a.Severity))
+				clustertest.Equal(t, labels, a.Severity, cmp.Or(table[a.Name].Severity, table[problems.OwnAlert(a)].Severity, a.Severity))
 				if s.Finished.Sub(lastFired[labels]) > lifecycle.KeepFiring {
 					notifications = append(notifications, fmt.Sprint(at.Minutes(), " ", labels))
 				}
 				lastFired[labels] = s.Finished
 			}
-			if firing(s) != "" && s.Verdict() == cluster.Healthy && maps.Equal(table, builtInAlerts) {
+			if firing(s) != "" && s.Verdict() == cluster.Healthy && maps.Equal(table, detect.BuiltInAlerts) {
 				t.Errorf("%s fires on a healthy cluster", firing(s))
 			}
 			if restart != nil {
@@ -191,7 +194,7 @@ func playFaults(t *testing.T, table alert.Table, script string, restart func(*li
 					t.Error("the saved problems have an alert that 0.7.0 does not know")
 				}
 				restart(&saved)
-				tracker = &Tracker{Table: table}
+				tracker = &problems.Tracker{Table: table}
 				tracker.Restore(saved, s.Finished)
 			}
 		}
@@ -245,7 +248,7 @@ func TestLaterFailures(t *testing.T) {
 		"two effects, of which one ends":        {"5m topic0 down1, 5m topic0 down1 down2 down4, 10m topic0 down1 down4", "1 OfflinePartitions, 2 UnderMinISR, 6 NewFailure OfflinePartitions: broker 2"},
 		"a second certificate": {
 			"10m expires=1h, 10m expires=1h expires=48h",
-			"5 CertificateExpiring, 15 NewFailure CertificateExpiring: broker certificate that expires on " + clustertest.T0.Add(2*day).UTC().Format(time.DateOnly),
+			"5 CertificateExpiring, 15 NewFailure CertificateExpiring: broker certificate that expires on " + clustertest.T0.Add(2*problemstest.Day).UTC().Format(time.DateOnly),
 		},
 		"unreadable parts":             {"5m down7 down8, 10m blind", "2 ManyBrokersDown, 10 StatusUnknown"},
 		"another way to be blind":      {"10m isr-unknown, 10m blind", "5 StatusUnknown"},
@@ -301,7 +304,7 @@ func TestSilentZooKeeperDoesNotInhibit(t *testing.T) {
 	s := clustertest.Unreadable(0, os.ErrDeadlineExceeded)
 	s.BrokersProbed = 1
 	s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "zk", Mode: cluster.ModeUnreachable, Status: cluster.ServerTimeout}}}
-	detect(s)
+	problemstest.Problems(s)
 	clustertest.Equal(t, "alerts on the brokers", len(s.Problem(cluster.KeyUnreachable).ActiveAlerts()), 1)
 }
 
@@ -314,7 +317,7 @@ func TestLaterFailureKeepsItsDelay(t *testing.T) {
 }
 
 func TestClockGoesBackIsNoNews(t *testing.T) {
-	var tracker Tracker
+	var tracker problems.Tracker
 	for _, minute := range []time.Duration{60, 62, 0, 2, 70} {
 		s := messyCluster(minute*time.Minute, []string{"down1"})
 		s.Problems, _, _ = tracker.Update(s)
@@ -323,7 +326,7 @@ func TestClockGoesBackIsNoNews(t *testing.T) {
 }
 
 func TestAcceptedOutageIsNoNews(t *testing.T) {
-	tracker := Tracker{Accepted: config.Risks{Accept: []config.AcceptedRisk{{Kind: "broker_loss", Topics: regexp.MustCompile("t03")}}}}
+	tracker := problems.Tracker{Accepted: config.Risks{Accept: []config.AcceptedRisk{{Kind: "broker_loss", Topics: regexp.MustCompile("t03")}}}}
 	for minute, faults := range []string{"down1", "down1", "down1 down2", "down1 down2"} {
 		s := messyCluster(time.Duration(minute)*time.Minute, strings.Fields(faults))
 		s.Broker(2).DownSince = s.Finished
@@ -406,7 +409,7 @@ func TestOldOutageIsNotTheFirstStep(t *testing.T) {
 		s := messyCluster(time.Hour, []string{"down1", fmt.Sprint("down", later)})
 		s.Broker(1).DownSince = clustertest.T0
 		s.Broker(later).DownSince = s.Finished
-		clustertest.Equal(t, fmt.Sprint("broker ", later), detect(s)[0].Advice.Has("start last brokers"), isOldFirst)
+		clustertest.Equal(t, fmt.Sprint("broker ", later), problemstest.Problems(s)[0].Advice.Has("start last brokers"), isOldFirst)
 	}
 }
 
@@ -419,6 +422,6 @@ func TestLaterFailureComesFirst(t *testing.T) {
 	} {
 		_, s := playFaults(t, alert.Defaults(), script, nil)
 		a := s.Problems[0].ActiveAlerts()[0]
-		clustertest.WantText(t, Diagnose(s, "")[lifecycle.AlertKey{Name: a.Name, Subject: a.Subject}].Explanation(), pattern)
+		clustertest.WantText(t, problems.Diagnose(s, "")[lifecycle.AlertKey{Name: a.Name, Subject: a.Subject}].Explanation(), pattern)
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/problems/explain"
 )
 
 // shutdownPeriod is how long a broker that shuts down may have offline replicas.
@@ -16,21 +18,21 @@ const shutdownPeriod = time.Minute
 
 // checkLogDirs adds the failed log directories of a broker. The metadata shows their replicas as offline before the
 // broker reports them, but it shows the same during a shutdown.
-func (d *detector) checkLogDirs(b *cluster.Broker) {
-	switch z := d.snapshot.Summary; {
+func checkLogDirs(d *detect.Detector, b *cluster.Broker) {
+	switch z := d.Snapshot.Summary; {
 	case z != nil && z.Load(b.ID).OfflineReplicas > 0:
-		d.addFailedLogDirs(cluster.KindLogDir, b, cluster.Plural(z.Load(b.ID).OfflineReplicas, "replica is", "replicas are")+" offline")
-	case b.HasFailedLogDir() && d.partitionsKnown() && d.isOngoing(cluster.KindLogDir.OfBroker(b.ID)) && !d.seesLogDirs(b):
+		addFailedLogDirs(d, cluster.KindLogDir, b, cluster.Plural(z.Load(b.ID).OfflineReplicas, "replica is", "replicas are")+" offline")
+	case b.HasFailedLogDir() && d.PartitionsKnown() && d.IsOngoing(cluster.KindLogDir.OfBroker(b.ID)) && !seesLogDirs(d, b):
 		// ZooKeeper does not show offline replicas, but the broker confirms the problem. Its effects may have changed.
-		d.addFailedLogDirs(cluster.KindLogDir, b)
+		addFailedLogDirs(d, cluster.KindLogDir, b)
 	}
 }
 
-func (d *detector) seesLogDirs(b *cluster.Broker) bool {
-	if !d.partitionsKnown() {
+func seesLogDirs(d *detect.Detector, b *cluster.Broker) bool {
+	if !d.PartitionsKnown() {
 		return false
 	}
-	z := d.snapshot.Summary
+	z := d.Snapshot.Summary
 	// If all replicas are offline, only the log directories show whether one has failed.
 	if b.LogDirs == nil && z.Load(b.ID).ShuttingDown {
 		return false
@@ -39,40 +41,40 @@ func (d *detector) seesLogDirs(b *cluster.Broker) bool {
 	return z.LogDirsKnown || z.Load(b.ID).OutOfSync+z.Offline == 0
 }
 
-func (d *detector) addFailedLogDirs(kind cluster.ProblemKind, b *cluster.Broker, reasons ...string) {
+func addFailedLogDirs(d *detect.Detector, kind cluster.ProblemKind, b *cluster.Broker, reasons ...string) {
 	key := kind.OfBroker(b.ID)
 	for _, dir := range b.LogDirs {
 		if dir.Failed {
 			reasons = append(reasons, dir.Path+" has failed")
 		}
 	}
-	p := finding{Problem: cluster.Problem{
+	p := detect.Finding{Problem: cluster.Problem{
 		Key: key, Alert: alert.LogDirOffline.Name,
 		Text:   b.Name() + " has a failed log directory",
 		Reason: strings.Join(reasons, ", "),
 	}}
-	hasLasted := d.isOngoing(key) && d.snapshot.Finished.Sub(d.before.Problem(key).Since) >= shutdownPeriod
+	hasLasted := d.IsOngoing(key) && d.Snapshot.Finished.Sub(d.Before.Problem(key).Since) >= shutdownPeriod
 	if b.HasFailedLogDir() || hasLasted {
-		p.because(p.Reason, cluster.ClaimFailedDisk)
-		p.Advice = d.repairDisk(b)
-		d.addWithImpact(p)
+		p.Because(p.Reason, cluster.ClaimFailedDisk)
+		p.Advice = repairDisk(d, b)
+		d.AddWithImpact(p)
 		return
 	}
 	p.Text = b.Name() + " has offline replicas"
 	p.Reason += "; either the broker is shutting down, or it has lost a log directory"
 	p.Advice = advice.Do("await shutdown", "If broker %d is shutting down, wait for the shutdown to complete. Otherwise, look for storage errors in its log (server.log).", b.ID)
-	p.Advice.Add(d.emptyDiskWarning(key))
-	if !d.impacts.of(key).isCritical() {
+	p.Advice.Add(emptyDiskWarning(d, key))
+	if !d.Impacts.Of(key).IsCritical() {
 		p.Tolerated = shutdownPeriod
 	}
-	d.addWithImpact(p)
+	d.AddWithImpact(p)
 }
 
 // repairDisk returns what to do about a failed log directory.
-func (d *detector) repairDisk(b *cluster.Broker) (a advice.Advice) {
-	last := d.lastCopiesOn(b)
+func repairDisk(d *detect.Detector, b *cluster.Broker) (a advice.Advice) {
+	last := lastCopiesOn(d, b)
 	var format advice.Advice
-	if cmp.Or(b.Mode, d.snapshot.Mode) == cluster.ModeKRaft {
+	if cmp.Or(b.Mode, d.Snapshot.Mode) == cluster.ModeKRaft {
 		format = advice.Warn("format disk", "If you use an empty disk, you must first format it as described in the runbook.")
 	}
 	const emptyLeader = "Do NOT start the broker with an empty disk: the failed disk may have the only complete copy of %s. " +
@@ -80,12 +82,12 @@ func (d *detector) repairDisk(b *cluster.Broker) (a advice.Advice) {
 	switch {
 	case last.replicated.Count > 0:
 		a = advice.DataLoss("empty disk", emptyLeader, last.replicated.Of("partition"))
-	case !d.seesAllPartitions():
+	case !d.SeesAllPartitions():
 		a = advice.DataLoss("empty disk", emptyLeader, "a partition that evenkeel cannot see")
 	case last.unreplicated.Count == 0:
 		return advice.Join(
-			advice.Do("check disk", "Check the log of broker %d (server.log) to see whether the disk is full or has failed.", b.ID), keepSegments,
-			d.checkRestart(b.ID),
+			advice.Do("check disk", "Check the log of broker %d (server.log) to see whether the disk is full or has failed.", b.ID), explain.KeepSegments,
+			explain.CheckRestart(d, b.ID),
 			advice.Do("replace disk", "Expand or replace the disk, and restart broker %d.", b.ID),
 			advice.DataLoss("empty disk", "If any partitions are offline, do NOT use an empty disk."), format,
 		)
@@ -96,15 +98,15 @@ func (d *detector) repairDisk(b *cluster.Broker) (a advice.Advice) {
 	if last.otherBrokers.Count > 0 {
 		a.Add(advice.Start("start complete replica", "Bring %s back online so that a leader can be elected without data loss.", last.otherBrokers.Brokers()))
 	}
-	a.Add(d.checkRestart(b.ID),
-		advice.Do("repair disk", "To preserve the data, expand or repair the disk, or copy its files to a new disk. Then restart broker %d.", b.ID), keepSegments)
+	a.Add(explain.CheckRestart(d, b.ID),
+		advice.Do("repair disk", "To preserve the data, expand or repair the disk, or copy its files to a new disk. Then restart broker %d.", b.ID), explain.KeepSegments)
 	if n := len(last.electable); n > 0 {
-		a.Add(cluster.Tools(d.snapshot).ElectUnclean(cluster.Partitions(n, "", ""), last.electable))
+		a.Add(cluster.Tools(d.Snapshot).ElectUnclean(cluster.Partitions(n, "", ""), last.electable))
 	}
 	if last.contested.Count > 0 {
-		a.Add(d.chooseReplica(last.contested))
+		a.Add(chooseReplica(d, last.contested))
 	}
-	if d.hasOneBroker() {
+	if d.HasOneBroker() {
 		return advice.Join(a, format)
 	}
 	return advice.Join(a, advice.Warn("empty disk last", "Do not use an empty disk until all replicated partitions are back online."), format)
@@ -112,11 +114,11 @@ func (d *detector) repairDisk(b *cluster.Broker) (a advice.Advice) {
 
 // chooseReplica returns the steps before an unclean election with several candidates. They have no election command,
 // because evenkeel cannot tell which replica is best: sizes also depend on retention and compaction.
-func (d *detector) chooseReplica(partitions cluster.Names) advice.Advice {
+func chooseReplica(d *detect.Detector, partitions cluster.Names) advice.Advice {
 	compare := advice.Do("compare replicas", "If (and only if) the data cannot be recovered, compare the other replicas of %s, including those on stopped brokers. "+
 		"On each broker, read the end of the partition's newest non-empty .log file. "+
 		"The best replica is the one with the highest partitionLeaderEpoch. If there is a tie, choose the replica with the highest lastOffset.", partitions.Of("partition"))
-	if !d.snapshot.IsOlderThan("2.0") {
+	if !d.Snapshot.IsOlderThan("2.0") {
 		compare = compare.Run(advice.Command{Line: "kafka-dump-log.sh --files SEGMENT.log | grep lastOffset | tail -n 1"})
 	}
 	return advice.Join(
@@ -143,12 +145,12 @@ type lastCopies struct {
 	otherBrokers cluster.Names
 }
 
-func (d *detector) lastCopiesOn(b *cluster.Broker) (last lastCopies) {
-	s := d.snapshot
+func lastCopiesOn(d *detect.Detector, b *cluster.Broker) (last lastCopies) {
+	s := d.Snapshot
 	var otherBrokers []int32
-	for t, p := range d.metadata.Partitions() {
+	for t, p := range d.Metadata.Partitions() {
 		name := cluster.NameOf(t, p)
-		if t.Deleting || !slices.Contains(completeReplicas(p), b.ID) || !mayHaveFailed(b, name, p) {
+		if t.Deleting || !slices.Contains(detect.CompleteReplicas(p), b.ID) || !mayHaveFailed(b, name, p) {
 			continue
 		}
 		works := func(id int32) bool {

@@ -8,15 +8,16 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
 // checkMigration adds that all brokers are ready for a migration to KRaft, but no KRaft controller has taken over.
-func (d *detector) checkMigration() {
-	s := d.snapshot
+func checkMigration(d *detect.Detector) {
+	s := d.Snapshot
 	if phase, _ := cluster.PhaseOfMigration(s); phase != cluster.MigrationWaiting {
 		return
 	}
-	p := finding{Tolerated: d.alerts[alert.MigrationStalled.Name].After, Problem: cluster.Problem{
+	p := detect.Finding{Tolerated: d.Alerts[alert.MigrationStalled.Name].After, Problem: cluster.Problem{
 		Text:   "The migration to KRaft is waiting for the controllers to take over",
 		Reason: "all brokers are in migration mode, but ZooKeeper shows no KRaft controller",
 		Advice: advice.Join(
@@ -31,28 +32,11 @@ func (d *detector) checkMigration() {
 	if s.IsSinglePoll && slices.ContainsFunc(slices.Collect(maps.Values(s.History.RegisteredSince)), isRecent) {
 		p.Severity = cluster.SeverityInfo
 	}
-	d.addFinding(p)
+	d.AddFinding(p)
 }
 
-func seesMigration(d *detector, _ *cluster.Problem) bool {
+func seesMigration(d *detect.Detector, _ *cluster.Problem) bool {
 	// Without ZooKeeper in the configuration, the problem could never resolve.
-	_, known := cluster.PhaseOfMigration(d.snapshot)
-	return known || d.snapshot.Ensemble == nil
-}
-
-// putZooKeeperFirst adds a first step if one of the brokers of a problem may be waiting for ZooKeeper. A broker that has
-// never responded has no known mode, so it may need ZooKeeper even if the migration seems to be over.
-func (d *detector) putZooKeeperFirst(p *finding, isAffected func(broker int32) bool) {
-	s := d.snapshot
-	mayBeNeeded := s.Migration().IsRunning
-	hasQuorum := false
-	if s.Ensemble != nil {
-		mayBeNeeded = mayBeNeeded || s.Ensemble.Optional
-		hasQuorum, _ = s.Ensemble.HasQuorum()
-	}
-	mayWait := func(b cluster.Broker) bool { return isAffected(b.ID) && b.Mode != cluster.ModeKRaft }
-	if mayBeNeeded && !hasQuorum && slices.ContainsFunc(s.Brokers, mayWait) {
-		check := advice.Do("check ZooKeeper", "If a broker has not migrated to KRaft, make sure that ZooKeeper has a quorum. The broker needs it to start and to follow new leaders.")
-		p.Advice = advice.Join(check, p.Advice)
-	}
+	_, known := cluster.PhaseOfMigration(d.Snapshot)
+	return known || d.Snapshot.Ensemble == nil
 }

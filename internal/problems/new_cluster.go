@@ -6,11 +6,12 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
 // checkLostMetadata adds that the cluster has a new ID, or has lost its metadata log or all of its topics at once.
-func (d *detector) checkLostMetadata() {
-	s := d.snapshot
+func checkLostMetadata(d *detect.Detector) {
+	s := d.Snapshot
 	lost := s.LostMetadata
 	if lost == nil || lost.IsReplaced {
 		return
@@ -45,7 +46,7 @@ func (d *detector) checkLostMetadata() {
 	if n := lost.Former.Topics; n > 0 {
 		p.Effects = []cluster.Effect{{Text: cluster.Plural(n, "topic was", "topics were") + " lost"}}
 	}
-	d.add(p)
+	d.Add(p)
 }
 
 var restoreFromBroker = advice.Join(
@@ -57,8 +58,8 @@ var restoreFromBroker = advice.Join(
 
 // checkReplaced adds that a new cluster has the topics of the former one. That is as critical as any other loss,
 // because producers also create their topics again after a volume was lost.
-func (d *detector) checkReplaced() {
-	s := d.snapshot
+func checkReplaced(d *detect.Detector) {
+	s := d.Snapshot
 	if s.LostMetadata == nil || !s.LostMetadata.IsReplaced {
 		return
 	}
@@ -78,12 +79,12 @@ func (d *detector) checkReplaced() {
 	if change := describeIDChange(s); change != "" {
 		p.Reason = change + ", and " + p.Reason
 	}
-	d.add(p)
+	d.Add(p)
 }
 
 // checkOtherCluster adds that the bootstrap addresses lead to another cluster than the one that evenkeel is watching.
-func (d *detector) checkOtherCluster() {
-	s := d.snapshot
+func checkOtherCluster(d *detect.Detector) {
+	s := d.Snapshot
 	other := s.OtherCluster
 	if other == nil {
 		return
@@ -96,7 +97,7 @@ func (d *detector) checkOtherCluster() {
 	if other.IsPinnedByZooKeeper {
 		follow = advice.Do("update ZooKeeper", "If the switch was planned, point zookeeper.servers at the new cluster or remove it, and restart evenkeel.")
 	}
-	d.add(cluster.Problem{
+	d.Add(cluster.Problem{
 		Text:    "The configured addresses lead to another cluster",
 		Reason:  describeOtherCluster(s, *other),
 		Effects: []cluster.Effect{{Text: "new clients connect to a cluster that is not monitored"}},
@@ -105,8 +106,8 @@ func (d *detector) checkOtherCluster() {
 }
 
 // checkExtraClusters adds the bootstrap addresses that lead to another cluster than the rest.
-func (d *detector) checkExtraClusters() {
-	s := d.snapshot
+func checkExtraClusters(d *detect.Detector) {
+	s := d.Snapshot
 	for _, other := range s.ExtraClusters {
 		// If ZooKeeper has lost its data, it is the brokers that still belong to the right cluster.
 		if other.IsPinnedByZooKeeper && s.LostMetadata != nil {
@@ -124,12 +125,12 @@ func (d *detector) checkExtraClusters() {
 				advice.Or(advice.Do("correct address", "If the clusters are meant to be separate, list only one of them in kafka.brokers, or correct the DNS record.")),
 			),
 		}
-		d.add(p)
+		d.Add(p)
 	}
 }
 
-func seesAddressCluster(d *detector, p *cluster.Problem) bool {
-	return !slices.Contains(d.snapshot.UncheckedAddresses, p.Key.Subject)
+func seesAddressCluster(d *detect.Detector, p *cluster.Problem) bool {
+	return !slices.Contains(d.Snapshot.UncheckedAddresses, p.Key.Subject)
 }
 
 func describeOtherCluster(s *cluster.Snapshot, other cluster.OtherCluster) string {

@@ -1,4 +1,4 @@
-package problems
+package problems_test
 
 import (
 	"fmt"
@@ -10,20 +10,9 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
 )
-
-func TestKindsDeclareWhatTheyForbid(t *testing.T) {
-	for _, k := range kinds {
-		switch {
-		case k.forbids == nil:
-			t.Errorf("kind %q must declare what it forbids, if only nothing", k.name)
-		case k.forbids.always&handover != 0 && k.forbids.reason == nil:
-			t.Errorf("kind %q needs a reason for blocking the whole cluster", k.name)
-		case k.subject == cluster.SubjectBroker && k.forbids.always&cluster.ForbidLeading == 0:
-			t.Errorf("a broker with a problem of kind %q would get more leaders", k.name)
-		}
-	}
-}
 
 // withRemovedBroker returns a cluster that could move the last replica of broker 4 to broker 2.
 func withRemovedBroker(at time.Duration) *cluster.Snapshot {
@@ -52,7 +41,7 @@ func TestProblemsOfTheWholeCluster(t *testing.T) {
 	} {
 		s := withRemovedBroker(0)
 		test.change(s)
-		detect(s)
+		problemstest.Problems(s)
 		verdict, _ := s.RestartImpact(1).Verdict()
 		clustertest.Equal(t, name+": restart", verdict == cluster.Healthy, test.isAllowed)
 		clustertest.Equal(t, name+": elections", cluster.ControllerDoubt(s) == "", test.isAllowed)
@@ -64,7 +53,7 @@ func TestProblemsOfTheWholeCluster(t *testing.T) {
 func TestOtherClusterOnlyBlocksRestarts(t *testing.T) {
 	s := withRemovedBroker(0)
 	s.OtherCluster = &cluster.OtherCluster{ID: "green", Address: "kafka:9092"}
-	tracker := Tracker{Table: withoutAlert(alert.ClusterReplaced.Name)}
+	tracker := problems.Tracker{Table: withoutAlert(alert.ClusterReplaced.Name)}
 	s.Problems, _, _ = tracker.Update(s)
 	verdict, _ := s.RestartImpact(1).Verdict()
 	clustertest.Equal(t, "restart", verdict, cluster.Unknown)
@@ -72,7 +61,7 @@ func TestOtherClusterOnlyBlocksRestarts(t *testing.T) {
 }
 
 func TestNoReplicasAreMovedToBrokerThatKeepsFailing(t *testing.T) {
-	tracker := Tracker{Table: withoutAlert(alert.BrokerUnreachable.Name)}
+	tracker := problems.Tracker{Table: withoutAlert(alert.BrokerUnreachable.Name)}
 	copiesToBroker2 := func(at time.Duration) bool {
 		s := withRemovedBroker(at)
 		if at%(5*time.Minute) != 0 {
@@ -92,7 +81,7 @@ func TestNoReplicasAreMovedToBrokerThatKeepsFailing(t *testing.T) {
 // Disabling the alert dismisses the problem after a day, which must make no difference.
 func TestUncheckedObjectionExpires(t *testing.T) {
 	for _, table := range []alert.Table{alert.Defaults(), withoutAlert(alert.BrokerDown.Name)} {
-		tracker := Tracker{Table: table}
+		tracker := problems.Tracker{Table: table}
 		tracker.Update(withRemovedBroker(0))
 		for _, hours := range []time.Duration{1, 24, 25} {
 			s := clustertest.Unreadable(hours*time.Hour, os.ErrDeadlineExceeded)
@@ -108,7 +97,7 @@ func TestSavedSeverityLiftsNoObjection(t *testing.T) {
 	lost := table[alert.ZooKeeperQuorumLost.Name]
 	lost.Severity = "warning"
 	table[lost.Name] = lost
-	tracker := &Tracker{Table: table}
+	tracker := &problems.Tracker{Table: table}
 	poll := func(n int) *cluster.Snapshot {
 		s := withoutFollowers(time.Duration(n) * recurrencePoll)
 		server := cluster.Server{Name: "z", Mode: cluster.ModeStandalone, Status: cluster.ServerOK}
@@ -125,7 +114,7 @@ func TestSavedSeverityLiftsNoObjection(t *testing.T) {
 	}
 	saved := tracker.Save(s)
 	saved.BuiltIn = nil
-	tracker = &Tracker{Table: table}
+	tracker = &problems.Tracker{Table: table}
 	tracker.Restore(saved, s.Finished)
 	if cluster.ControllerDoubt(poll(5*8-2)) == "" {
 		t.Error("leaders may be moved between two losses of the quorum")
@@ -135,13 +124,13 @@ func TestSavedSeverityLiftsNoObjection(t *testing.T) {
 func TestExtraCluster(t *testing.T) {
 	s := withRemovedBroker(0)
 	s.ExtraClusters = []cluster.OtherCluster{{ID: "green", Address: "kafka:9092", IsPinnedByZooKeeper: true}}
-	tracker := Tracker{Table: withoutAlert(alert.ClusterReplaced.Name)}
+	tracker := problems.Tracker{Table: withoutAlert(alert.ClusterReplaced.Name)}
 	s.Problems, _, _ = tracker.Update(s)
 	verdict, _ := s.RestartImpact(1).Verdict()
 	clustertest.Equal(t, "restart", verdict, cluster.Unknown)
 
 	s.LostMetadata = &cluster.LostMetadata{At: s.Finished}
-	tracker = Tracker{Table: tracker.Table}
+	tracker = problems.Tracker{Table: tracker.Table}
 	s.Problems, _, _ = tracker.Update(s)
 	for _, p := range s.Problems {
 		if p.Key.Subject == "kafka:9092" {

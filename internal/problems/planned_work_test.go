@@ -1,4 +1,4 @@
-package problems
+package problems_test
 
 import (
 	"slices"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 func TestEveryPollNamesTheSameOverdueMaintenance(t *testing.T) {
@@ -15,7 +16,7 @@ func TestEveryPollNamesTheSameOverdueMaintenance(t *testing.T) {
 		s = clustertest.WithDown(s, 3)
 		until := s.Finished.Add(-time.Minute)
 		s.Maintenance = []cluster.Announcement{{Node: "2", Until: until}, {Node: "3", Until: until}}
-		current, _, _ := new(Tracker).Update(s)
+		current, _, _ := new(problems.Tracker).Update(s)
 		i := slices.IndexFunc(current, func(p cluster.Problem) bool { return p.Key == cluster.KeyBrokersDown })
 		clustertest.WantText(t, current[i].Action, "evenkeel maintenance 2 ")
 	}

@@ -9,11 +9,12 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
 // checkProbe adds the brokers that the probe should check and does not. One that accepts nothing is a problem itself.
-func (d *detector) checkProbe() {
-	s := d.snapshot
+func checkProbe(d *detect.Detector) {
+	s := d.Snapshot
 	if s.Probing == nil {
 		return
 	}
@@ -21,19 +22,19 @@ func (d *detector) checkProbe() {
 	if len(unprobed) == 0 || !s.Metadata.OK() {
 		return
 	}
-	p := finding{Problem: cluster.Problem{
+	p := detect.Finding{Problem: cluster.Problem{
 		Subject: "probe", Visibility: true,
 		Text:    "The probe does not check " + cluster.BrokerNames(unprobed).Brokers(),
 		Effects: []cluster.Effect{{Text: "evenkeel would not notice a hung disk"}},
 	}}
 	// A broker that is leaving must not excuse the others.
 	first := max(slices.IndexFunc(unprobed, func(id int32) bool { return !slices.Contains(s.Probing.Leaving, id) }), 0)
-	d.explainProbe(&p, s.Broker(unprobed[first]))
-	d.addFinding(p)
+	explainProbe(d, &p, s.Broker(unprobed[first]))
+	d.AddFinding(p)
 }
 
-func (d *detector) seesProbe(*cluster.Problem) bool {
-	s := d.snapshot
+func seesProbe(d *detect.Detector, _ *cluster.Problem) bool {
+	s := d.Snapshot
 	if s.Probing == nil {
 		return true
 	}
@@ -41,8 +42,8 @@ func (d *detector) seesProbe(*cluster.Problem) bool {
 }
 
 // explainProbe sets why a broker is not probed, and what to do.
-func (d *detector) explainProbe(p *finding, b *cluster.Broker) {
-	s := d.snapshot
+func explainProbe(d *detect.Detector, p *detect.Finding, b *cluster.Broker) {
+	s := d.Snapshot
 	topic := s.Probing.Topic
 	partition := s.ProbePartition(b.ID)
 	switch {
@@ -56,25 +57,25 @@ func (d *detector) explainProbe(p *finding, b *cluster.Broker) {
 	case s.ProbeTopic == nil:
 		p.Reason = "topic " + topic + " does not exist"
 		p.Advice = creationStep(s, "CREATE")
-		p.setCause("no topic", s.Probing.TopicErr)
+		p.SetCause("no topic", s.Probing.TopicErr)
 	case s.ProbeTopic.Deleting:
 		p.Reason = "topic " + topic + " is being deleted"
 		p.Advice = advice.Start("finish deletion", "Start all brokers that host replicas of the topic so that Kafka can finish deleting it. Alternatively, set probe.topic to another name.")
 	case partition == nil:
 		p.Reason = fmt.Sprintf("broker %d is not the preferred leader for any partition in topic %s", b.ID, topic)
 		p.Advice = creationStep(s, "ALTER")
-		p.setCause("no partition", s.Probing.TopicErr)
+		p.SetCause("no partition", s.Probing.TopicErr)
 	case partition.Leader != b.ID:
 		p.Reason = fmt.Sprintf("broker %d is not currently the leader for its partition in topic %s", b.ID, topic)
 		p.Advice = returnLeadership(s, partition, b.ID)
-		p.setCause("not leader", s.Probing.ElectionErr)
+		p.SetCause("not leader", s.Probing.ElectionErr)
 		// After a restart, the broker has to catch up, and Kafka looks for preferred leaders every five minutes.
 		p.Tolerated = cluster.CatchUpPeriod
 	case b.EndToEnd != nil && b.EndToEnd.IsWithheld:
 		p.Reason = writesWithheld
 		p.Advice = advice.Join(advice.Do("check hung disk", "Check broker %d for a hung disk.", b.ID), resumeProbe)
 	default:
-		d.explainRecords(p, partition, cmp.Or(b.EndToEnd, &cluster.EndToEnd{}))
+		explainRecords(d, p, partition, cmp.Or(b.EndToEnd, &cluster.EndToEnd{}))
 	}
 }
 
@@ -105,11 +106,11 @@ func creationStep(s *cluster.Snapshot, permission string) advice.Advice {
 }
 
 // explainRecords sets why records do not come back from a partition that has the right leader.
-func (d *detector) explainRecords(p *finding, partition *cluster.Partition, records *cluster.EndToEnd) {
-	s := d.snapshot
+func explainRecords(d *detect.Detector, p *detect.Finding, partition *cluster.Partition, records *cluster.EndToEnd) {
+	s := d.Snapshot
 	topic := s.Probing.Topic
 	err := cmp.Or(records.Err, records.ReadErr)
-	p.setCause("no records", err)
+	p.SetCause("no records", err)
 	switch {
 	case kafka.IsUnauthorized(err):
 		p.Reason = "a permission is missing"

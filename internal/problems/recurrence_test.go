@@ -1,4 +1,4 @@
-package problems
+package problems_test
 
 import (
 	"errors"
@@ -11,7 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
-	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
 )
 
 const recurrencePoll = 10 * time.Second
@@ -24,14 +24,6 @@ func withoutFollowers(at time.Duration, lagging ...int32) *cluster.Snapshot {
 	return clustertest.NewSnapshot(at, clustertest.Metadata(topic), clustertest.Brokers("up up up up up up")...)
 }
 
-// isFiring reports whether an alert fires for a snapshot.
-func isFiring(s *cluster.Snapshot, want *alert.Alert) bool {
-	return slices.ContainsFunc(lifecycle.ActiveAlerts(s.Problems), func(a cluster.AlertState) bool {
-		// This is what the rules compare.
-		return a.Name == want.Name && s.Finished.Sub(a.Start) >= want.After
-	})
-}
-
 // TestRecurrence varies the periods of a fault, the follower that has it, and the restarts of evenkeel.
 func TestRecurrence(t *testing.T) {
 	delay := alert.UnderMinISR.After
@@ -41,17 +33,17 @@ func TestRecurrence(t *testing.T) {
 		period := present + time.Duration(1+random.IntN(40))*recurrencePoll
 		share := float64(present) / float64(period)
 		end := 30 * time.Minute
-		w := newWatched()
+		w := problemstest.NewWatched()
 		for at := time.Duration(0); at < end+3*delay; at += recurrencePoll {
 			s := withoutFollowers(at)
 			if at%period < present && at < end {
 				s = withoutFollowers(at, 1+int32(uint64(at/period)*seed%5))
 			}
 			if at > 0 && random.IntN(30) == 0 {
-				w.restart(t, s.Finished)
+				w.Restart(t, s.Finished)
 			}
-			w.poll(s)
-			fires := isFiring(s, alert.UnderMinISR)
+			w.Poll(s)
+			fires := problemstest.IsFiring(s, alert.UnderMinISR)
 			mustFire := share >= 0.5 && at >= 6*delay && at < end
 			mustNotFire := share <= 0.2 || at < 2*delay || at >= end+2*delay
 			if mustFire && (!fires || s.Verdict() != cluster.Critical) || mustNotFire && fires {
@@ -65,7 +57,7 @@ func TestRecurrence(t *testing.T) {
 }
 
 // recur lets writes fail for one minute of every two, until the problem is recurring. It ends between two occurrences.
-func recur(t *testing.T, w *watched) (at time.Duration, log []string) {
+func recur(t *testing.T, w *problemstest.Watched) (at time.Duration, log []string) {
 	t.Helper()
 	for ; at < 14*time.Minute; at += recurrencePoll {
 		s := withoutFollowers(at)
@@ -73,8 +65,8 @@ func recur(t *testing.T, w *watched) (at time.Duration, log []string) {
 			s = withoutFollowers(at, 2)
 		}
 		var started, resolved []cluster.Problem
-		s.Problems, started, resolved = w.problems.Update(s)
-		w.last = s
+		s.Problems, started, resolved = w.Problems.Update(s)
+		w.Last = s
 		for range started {
 			log = append(log, fmt.Sprint("started ", at))
 		}
@@ -86,18 +78,18 @@ func recur(t *testing.T, w *watched) (at time.Duration, log []string) {
 }
 
 func TestRecurringProblemIsReportedOnce(t *testing.T) {
-	w := newWatched()
+	w := problemstest.NewWatched()
 	at, log := recur(t, &w)
 	clustertest.Equal(t, "the end of the log", fmt.Sprint(log[len(log)-2:]), "[started 6m0s started 7m0s]")
-	p := w.last.Problems[0]
+	p := w.Last.Problems[0]
 	clustertest.Equal(t, "present", cluster.IsPresent(&p), false)
 	clustertest.Equal(t, "since", p.Since, clustertest.T0)
 	clustertest.Equal(t, "fires", p.Alerts[0].Fires, clustertest.T0.Add(7*time.Minute))
 	for id := range int32(6) {
-		clustertest.Equal(t, fmt.Sprint("broker ", id, " gets no leaders"), cluster.IsForbidden(w.last, cluster.ForbidLeading, id), id == 2)
-		clustertest.Equal(t, fmt.Sprint("broker ", id, " is unreliable"), cluster.IsForbidden(w.last, cluster.ForbidReplicas, id), id == 2)
+		clustertest.Equal(t, fmt.Sprint("broker ", id, " gets no leaders"), cluster.IsForbidden(w.Last, cluster.ForbidLeading, id), id == 2)
+		clustertest.Equal(t, fmt.Sprint("broker ", id, " is unreliable"), cluster.IsForbidden(w.Last, cluster.ForbidReplicas, id), id == 2)
 	}
-	_, _, resolved := w.problems.Update(withoutFollowers(at + time.Hour))
+	_, _, resolved := w.Problems.Update(withoutFollowers(at + time.Hour))
 	clustertest.Equal(t, "resolved", clustertest.Keys(resolved), cluster.KeyReplicasLag.String())
 }
 
@@ -112,17 +104,17 @@ func TestRecurrenceIsReachedAsOccurrenceEnds(t *testing.T) {
 		"across a restart":   {7 * time.Minute, true, true},
 		"one poll too short": {7*time.Minute - recurrencePoll, false, false},
 	} {
-		w := newWatched()
+		w := problemstest.NewWatched()
 		for at := time.Duration(0); at < 9*time.Minute; at += recurrencePoll {
 			s := withoutFollowers(at)
 			if at%(2*time.Minute) < time.Minute && at < test.end {
 				s = withoutFollowers(at, 2)
 			}
 			if test.restarts && at == test.end {
-				w.restart(t, s.Finished)
+				w.Restart(t, s.Finished)
 			}
-			w.poll(s)
-			if fires := isFiring(s, alert.UnderMinISR); fires != (test.fires && at >= test.end) {
+			w.Poll(s)
+			if fires := problemstest.IsFiring(s, alert.UnderMinISR); fires != (test.fires && at >= test.end) {
 				t.Errorf("%s: after %s, firing is %t", name, at, fires)
 				break
 			}
@@ -132,22 +124,22 @@ func TestRecurrenceIsReachedAsOccurrenceEnds(t *testing.T) {
 
 func TestRecurringProblemEnds(t *testing.T) {
 	for name, test := range map[string]struct {
-		next  func(w *watched, at time.Duration) *cluster.Snapshot
+		next  func(w *problemstest.Watched, at time.Duration) *cluster.Snapshot
 		fires bool
 	}{
-		"unknown": {func(_ *watched, at time.Duration) *cluster.Snapshot {
+		"unknown": {func(_ *problemstest.Watched, at time.Duration) *cluster.Snapshot {
 			return clustertest.Unreadable(at+time.Hour, errors.New("no session"))
 		}, true},
-		"clock is set back": {func(*watched, time.Duration) *cluster.Snapshot { return withoutFollowers(-time.Hour) }, false},
-		"alert is disabled": {func(w *watched, at time.Duration) *cluster.Snapshot {
-			w.problems.Table[alert.UnderMinISR.Name] = alert.Alert{Name: alert.UnderMinISR.Name, After: time.Minute, Disabled: true}
+		"clock is set back": {func(*problemstest.Watched, time.Duration) *cluster.Snapshot { return withoutFollowers(-time.Hour) }, false},
+		"alert is disabled": {func(w *problemstest.Watched, at time.Duration) *cluster.Snapshot {
+			w.Problems.Table[alert.UnderMinISR.Name] = alert.Alert{Name: alert.UnderMinISR.Name, After: time.Minute, Disabled: true}
 			return withoutFollowers(at)
 		}, false},
 	} {
-		w := newWatched()
+		w := problemstest.NewWatched()
 		at, _ := recur(t, &w)
-		w.poll(test.next(&w, at))
-		clustertest.Equal(t, name, isFiring(w.last, alert.UnderMinISR), test.fires)
+		w.Poll(test.next(&w, at))
+		clustertest.Equal(t, name, problemstest.IsFiring(w.Last, alert.UnderMinISR), test.fires)
 	}
 }
 
@@ -159,23 +151,23 @@ func TestUncheckedTimeCountsIfTheProblemRemains(t *testing.T) {
 		"gone":        {nil, false},
 		"still there": {[]int32{2}, true},
 	} {
-		w := newWatched()
+		w := problemstest.NewWatched()
 		at, _ := recur(t, &w)
-		w.poll(withoutFollowers(at, 2))
+		w.Poll(withoutFollowers(at, 2))
 		for end := at + 10*time.Minute; at < end; {
 			at += recurrencePoll
-			w.poll(clustertest.Unreadable(at, errors.New("no session")))
+			w.Poll(clustertest.Unreadable(at, errors.New("no session")))
 		}
-		w.restart(t, w.last.Finished)
-		w.poll(withoutFollowers(at+recurrencePoll, test.missing...))
-		w.poll(withoutFollowers(at + 2*recurrencePoll))
-		clustertest.Equal(t, name, isFiring(w.last, alert.UnderMinISR), test.fires)
+		w.Restart(t, w.Last.Finished)
+		w.Poll(withoutFollowers(at+recurrencePoll, test.missing...))
+		w.Poll(withoutFollowers(at + 2*recurrencePoll))
+		clustertest.Equal(t, name, problemstest.IsFiring(w.Last, alert.UnderMinISR), test.fires)
 	}
 }
 
 // Neither phase of the outage lasts for a third of the time.
 func TestLostQuorumCountsAsNoController(t *testing.T) {
-	w := newWatched()
+	w := problemstest.NewWatched()
 	for poll := range 8 * 8 {
 		s := withoutFollowers(time.Duration(poll) * recurrencePoll)
 		server := cluster.Server{Name: "z", Mode: cluster.ModeStandalone, Status: cluster.ServerOK}
@@ -186,15 +178,15 @@ func TestLostQuorumCountsAsNoController(t *testing.T) {
 			s.Controller = cluster.NewResult(cluster.Controller{})
 		}
 		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{server}}
-		w.poll(s)
+		w.Poll(s)
 	}
-	clustertest.Equal(t, "firing", isFiring(w.last, alert.NoController), true)
-	clustertest.Equal(t, "problems", len(w.last.Problems), 1)
+	clustertest.Equal(t, "firing", problemstest.IsFiring(w.Last, alert.NoController), true)
+	clustertest.Equal(t, "problems", len(w.Last.Problems), 1)
 }
 
 // The queue is never long for the two minutes after which a server counts as slow.
 func TestEarlyProblemRecurs(t *testing.T) {
-	w := newWatched()
+	w := problemstest.NewWatched()
 	for poll := range 12 * 15 {
 		s := withoutFollowers(time.Duration(poll) * recurrencePoll)
 		server := cluster.Server{Name: "z", Mode: cluster.ModeStandalone, Status: cluster.ServerOK}
@@ -202,12 +194,12 @@ func TestEarlyProblemRecurs(t *testing.T) {
 			server.Stats = map[string]float64{"zk_outstanding_requests": 50}
 		}
 		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{server}}
-		w.poll(s)
+		w.Poll(s)
 		if poll < 12*5 && len(s.Problems) > 0 {
 			t.Fatalf("poll %d: %v", poll, s.Problems)
 		}
 	}
-	clustertest.Equal(t, "firing", isFiring(w.last, alert.ZooKeeperSlow), true)
+	clustertest.Equal(t, "firing", problemstest.IsFiring(w.Last, alert.ZooKeeperSlow), true)
 }
 
 func TestLeadersKeepChanging(t *testing.T) {
@@ -233,7 +225,7 @@ func TestLeadersKeepChanging(t *testing.T) {
 		{"rare elections", 3, 30, 6 * time.Minute, false},
 	} {
 		for role, elect := range roles {
-			w := newWatched()
+			w := problemstest.NewWatched()
 			key := cluster.ProblemKey{Kind: cluster.KindElections, Subject: role}
 			end := time.Duration(test.changes) * test.term
 			found := false
@@ -242,16 +234,16 @@ func TestLeadersKeepChanging(t *testing.T) {
 				term := int(min(at, end) / test.term)
 				elect(s, int32(term%test.nodes), int64(1+term))
 				if at%(7*recurrencePoll) == recurrencePoll {
-					w.restart(t, s.Finished)
+					w.Restart(t, s.Finished)
 				}
-				w.poll(s)
+				w.Poll(s)
 				found = found || s.Problem(key) != nil
 				if s.Problem(key) != nil && cluster.ControllerDoubt(s) == "" {
 					t.Fatalf("%s, %s: leaders may be moved", test.name, role)
 				}
 			}
 			clustertest.Equal(t, test.name+", "+role, found, test.want)
-			clustertest.Equal(t, test.name+", "+role+", at the end", w.last.Problem(key), nil)
+			clustertest.Equal(t, test.name+", "+role+", at the end", w.Last.Problem(key), nil)
 		}
 	}
 }

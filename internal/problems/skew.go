@@ -6,6 +6,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
 // The notes in this file have no broker as their subject, because that would keep it from being elected.
@@ -20,9 +21,9 @@ const (
 const maxEmpty = 24 * time.Hour
 
 // checkSkew adds that replicas are assigned so unevenly that preferred leaders do not spread the load.
-func (d *detector) checkSkew() {
-	s := d.snapshot.Summary
-	if !seesAssignment(d, nil) {
+func checkSkew(d *detect.Detector) {
+	s := d.Snapshot.Summary
+	if !detect.SeesAssignment(d, nil) {
 		return
 	}
 	broker, skew, known := s.PreferredLeaderSkew()
@@ -31,19 +32,19 @@ func (d *detector) checkSkew() {
 	if !known || skew < maxSkew || excess < minSkewExcess {
 		return
 	}
-	d.add(cluster.Problem{
+	d.Add(cluster.Problem{
 		Severity: cluster.SeverityInfo,
 		Text:     fmt.Sprintf("Broker %d is the preferred leader of %s of %s partitions", broker, cluster.Count(n), cluster.Count(s.Partitions)),
 		Reason:   "replicas are assigned unevenly, so elections do not balance the load",
-		Advice:   d.evenOut(),
+		Advice:   evenOut(d),
 	})
 }
 
 // evenOut returns the steps that spread the preferred leaders.
-func (d *detector) evenOut() advice.Advice {
+func evenOut(d *detect.Detector) advice.Advice {
 	reassign := advice.Do("reorder replicas", "Reassign partitions so that each broker is the preferred leader (first replica) for the same number of partitions. "+
 		"Where possible, only reorder the existing replicas, so that no data is copied.")
-	if d.snapshot.IsOlderThan("2.4") {
+	if d.Snapshot.IsOlderThan("2.4") {
 		return reassign
 	}
 	return advice.Join(advice.Do("elect with reorder", "Unless this placement is deliberate, run evenkeel elect --reorder. "+
@@ -51,9 +52,9 @@ func (d *detector) evenOut() advice.Advice {
 }
 
 // checkEmptyBrokers adds the running brokers that have had no replicas for a day.
-func (d *detector) checkEmptyBrokers() {
-	s := d.snapshot
-	if !d.partitionsKnown() || s.HiddenTopics || s.Summary.Partitions < len(s.Brokers) {
+func checkEmptyBrokers(d *detect.Detector) {
+	s := d.Snapshot
+	if !d.PartitionsKnown() || s.HiddenTopics || s.Summary.Partitions < len(s.Brokers) {
 		return
 	}
 	empty := cluster.BrokerNames(cluster.BrokerIDs(s, func(b *cluster.Broker) bool {
@@ -62,7 +63,7 @@ func (d *detector) checkEmptyBrokers() {
 	if empty.Count == 0 {
 		return
 	}
-	d.add(cluster.Problem{
+	d.Add(cluster.Problem{
 		Severity: cluster.SeverityInfo,
 		Text:     "No replicas have been assigned to " + empty.Brokers() + " for a day or more",
 		Reason:   "Kafka does not move existing partitions to new brokers",

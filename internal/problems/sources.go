@@ -11,13 +11,15 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/problems/explain"
 )
 
 // checkLocal adds that evenkeel itself failed to query servers. That is no fault of theirs.
-func (d *detector) checkLocal() {
+func checkLocal(d *detect.Detector) {
 	var unchecked cluster.Names
 	var cause error
-	if e := d.snapshot.Ensemble; e != nil {
+	if e := d.Snapshot.Ensemble; e != nil {
 		for _, s := range e.Servers {
 			if s.Status == cluster.ServerUnknown {
 				unchecked.Add(s.Name)
@@ -25,7 +27,7 @@ func (d *detector) checkLocal() {
 			}
 		}
 	}
-	for _, b := range d.snapshot.Brokers {
+	for _, b := range d.Snapshot.Brokers {
 		if b.Status() == cluster.BrokerUnknown && b.RegistryRead && b.Address != "" {
 			unchecked.Add(b.Name())
 			cause = b.Contact().Err
@@ -38,18 +40,18 @@ func (d *detector) checkLocal() {
 	if errors.Is(cause, cluster.ErrThrottled) {
 		reason = cluster.ReasonThrottled
 	}
-	e := explain(reason)
-	d.add(cluster.Problem{
+	e := explain.State(reason)
+	d.Add(cluster.Problem{
 		Subject: "local", Visibility: true,
-		Text: e.reason, Advice: e.advice,
+		Text: e.Reason, Advice: e.Advice,
 		Effects: []cluster.Effect{unchecked.Effect("%s cannot be checked", cluster.Plural(unchecked.Count, "server", "servers"))},
-	}).setCause(reason, cause)
+	}).SetCause(reason, cause)
 }
 
 // checkPermissions checks for topics that brokers hide from this user.
-func (d *detector) checkPermissions() {
-	if d.snapshot.HiddenTopics && !d.isDenied(cluster.SourceOffsets) {
-		d.add(cluster.Problem{
+func checkPermissions(d *detect.Detector) {
+	if d.Snapshot.HiddenTopics && !isDenied(d, cluster.SourceOffsets) {
+		d.Add(cluster.Problem{
 			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "Some topics are hidden from evenkeel",
 			Advice: advice.Do("grant", "Grant DESCRIBE on all topics to evenkeel's user."),
@@ -57,8 +59,8 @@ func (d *detector) checkPermissions() {
 	}
 }
 
-func (d *detector) checkUnconfirmed() {
-	if !d.snapshot.Unconfirmed {
+func checkUnconfirmed(d *detect.Detector) {
+	if !d.Snapshot.Unconfirmed {
 		return
 	}
 	p := cluster.Problem{
@@ -68,21 +70,21 @@ func (d *detector) checkUnconfirmed() {
 		Effects: []cluster.Effect{{Text: "evenkeel cannot elect preferred leaders"}},
 		Advice:  advice.Do("set ZooKeeper servers", "If the cluster uses ZooKeeper, set zookeeper.servers in evenkeel's configuration."),
 	}
-	if d.snapshot.ShouldElect {
+	if d.Snapshot.ShouldElect {
 		p.Severity = cluster.SeverityWarning
 		p.Alert = alert.Degraded.Name
 		p.Text = "Automatic elections are on, but cannot work"
 	}
-	d.add(p)
+	d.Add(p)
 }
 
-func (d *detector) checkSkippedGroups() {
-	groups, ok := d.snapshot.Groups.Get()
+func checkSkippedGroups(d *detect.Detector) {
+	groups, ok := d.Snapshot.Groups.Get()
 	if !ok {
 		return
 	}
 	if groups.Limited || groups.OldLimited {
-		d.add(cluster.Problem{
+		d.Add(cluster.Problem{
 			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "Some consumer groups are not monitored",
 			Reason: "this Kafka release requires a separate request for each group, and there are too many groups",
@@ -92,60 +94,51 @@ func (d *detector) checkSkippedGroups() {
 }
 
 // checkStatus is the backstop of all other checks: a status that stays unknown alerts, whatever the cause.
-func (d *detector) checkStatus() {
-	if d.seesStatus(nil) {
+func checkStatus(d *detect.Detector) {
+	if seesStatus(d, nil) {
 		return
 	}
-	p := finding{Tolerated: retryPeriod, Problem: cluster.Problem{
+	p := detect.Finding{Tolerated: detect.RetryPeriod, Problem: cluster.Problem{
 		Subject: "isr", Visibility: true,
 		Text:   "The status of the cluster is unknown",
 		Reason: "evenkeel is missing either the current broker list or the leader and ISR for some partitions",
 		Advice: advice.Do("check other problems", "Check whether one of the other reported problems is the cause. See docs/troubleshooting.md for help."),
 	}}
-	d.addFinding(p).setCause("", d.statusError())
+	d.AddFinding(p).SetCause("", statusError(d))
 }
 
-func (d *detector) statusError() error {
-	return cmp.Or(d.snapshot.Outcomes[cluster.SourceRegistry].Err, d.snapshot.Outcomes[cluster.SourcePartitions].Err)
+func statusError(d *detect.Detector) error {
+	return cmp.Or(d.Snapshot.Outcomes[cluster.SourceRegistry].Err, d.Snapshot.Outcomes[cluster.SourcePartitions].Err)
 }
 
-func (d *detector) seesStatus(*cluster.Problem) bool {
-	return d.snapshot.IsStatusKnown() || errors.Is(d.statusError(), cluster.ErrRefused)
+func seesStatus(d *detect.Detector, _ *cluster.Problem) bool {
+	return d.Snapshot.IsStatusKnown() || errors.Is(statusError(d), cluster.ErrRefused)
 }
-
-// isRegistryDenied reports whether evenkeel's user may not confirm the brokers' metadata. A problem that can start
-// in this state must also be able to resolve in it.
-func (d *detector) isRegistryDenied() bool {
-	return kafka.IsUnauthorized(d.snapshot.Registrations.Err())
-}
-
-// seesRemovals reports whether a broker that the snapshot lacks was removed.
-func (d *detector) seesRemovals() bool { return d.snapshot.Registrations.OK() || d.isRegistryDenied() }
 
 // checkSources adds the sources that could not be read.
-func (d *detector) checkSources() {
+func checkSources(d *detect.Detector) {
 	for _, source := range cluster.Sources {
-		switch err := d.snapshot.Outcomes[source].Err; {
-		case err == nil, d.isKafkasFault(source, err), d.isOnlyDenied(source):
-		case d.onlyGroups && source == cluster.SourceGroups:
-			d.addSourceFailed(source, err)
+		switch err := d.Snapshot.Outcomes[source].Err; {
+		case err == nil, d.IsKafkasFault(source, err), isOnlyDenied(d, source):
+		case d.OnlyGroups && source == cluster.SourceGroups:
+			addSourceFailed(d, source, err)
 		case !errors.Is(err, cluster.ErrDepends) && !errors.Is(err, cluster.ErrNotReady):
-			d.addSourceFailed(source, err)
+			addSourceFailed(d, source, err)
 		}
 	}
 }
 
 // isOnlyDenied reports whether checkDenials says all there is to say about a failed source. A permission that was taken
 // away may also mean that the cluster has lost its ACLs, so that keeps its own alert.
-func (d *detector) isOnlyDenied(source cluster.Source) bool {
-	return errors.Is(d.snapshot.Outcomes[source].Err, cluster.ErrRefused) && d.isDenied(source)
+func isOnlyDenied(d *detect.Detector, source cluster.Source) bool {
+	return errors.Is(d.Snapshot.Outcomes[source].Err, cluster.ErrRefused) && isDenied(d, source)
 }
 
 // seesSource reports whether a source was read, or all brokers answer that they are not ready. That is their problem.
-func (d *detector) seesSource(p *cluster.Problem) bool {
+func seesSource(d *detect.Detector, p *cluster.Problem) bool {
 	source := cluster.Source(p.Key.Subject)
-	o := d.snapshot.Outcomes[source]
-	if o.Err == nil || d.isOnlyDenied(source) {
+	o := d.Snapshot.Outcomes[source]
+	if o.Err == nil || isOnlyDenied(d, source) {
 		return true
 	}
 	// A failure that was still tolerated belongs to the outage that now prevents the request, and that has its own alert.
@@ -153,24 +146,24 @@ func (d *detector) seesSource(p *cluster.Problem) bool {
 	if wasTolerated && errors.Is(o.Err, cluster.ErrDepends) {
 		return true
 	}
-	return len(o.Faults) > 0 && !slices.ContainsFunc(o.Faults, func(f cluster.Fault) bool { return !d.isKafkasFault(source, f.Err) })
+	return len(o.Faults) > 0 && !slices.ContainsFunc(o.Faults, func(f cluster.Fault) bool { return !d.IsKafkasFault(source, f.Err) })
 }
 
 // checkBootstrap adds addresses in the configuration that do not answer, unless a broker is known to have them.
-func (d *detector) checkBootstrap() {
-	for _, f := range d.snapshot.Outcomes[cluster.SourceProbes].Faults {
+func checkBootstrap(d *detect.Detector) {
+	for _, f := range d.Snapshot.Outcomes[cluster.SourceProbes].Faults {
 		address, isBootstrap := strings.CutPrefix(f.Target, cluster.BootstrapAddress)
-		isKnown := slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool { return b.Address == address })
+		isKnown := slices.ContainsFunc(d.Snapshot.Brokers, func(b cluster.Broker) bool { return b.Address == address })
 		if !isBootstrap || isKnown || f.Reason == cluster.ReasonLocal {
 			continue
 		}
-		d.add(cluster.Problem{
+		d.Add(cluster.Problem{
 			Key:      cluster.ProblemKey{Subject: address},
 			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "No broker responds at " + address + ", which is configured in kafka.brokers",
-			Reason: explain(f.Reason).reason,
+			Reason: explain.State(f.Reason).Reason,
 			Advice: advice.Start("correct brokers", "Start the broker at %s. If it was removed, update kafka.brokers to list only existing brokers.", address),
-		}).setCause(f.Reason, f.Err)
+		}).SetCause(f.Reason, f.Err)
 	}
 }
 
@@ -196,8 +189,8 @@ var checkError = advice.Do("check error", "Check the error message for the cause
 // SourceName returns what people call a source.
 func SourceName(source cluster.Source) string { return sources[source].name }
 
-func (d *detector) addSourceFailed(source cluster.Source, err error) {
-	p := finding{Problem: cluster.Problem{
+func addSourceFailed(d *detect.Detector, source cluster.Source, err error) {
+	p := detect.Finding{Problem: cluster.Problem{
 		Key: cluster.ProblemKey{Subject: string(source)}, Subject: sources[source].collector, Visibility: true,
 		Text:   "evenkeel cannot read " + sources[source].name,
 		Advice: checkError,
@@ -205,36 +198,36 @@ func (d *detector) addSourceFailed(source cluster.Source, err error) {
 	if p.Subject == "" {
 		p.Alert = alert.StatusUnknown.Name
 	}
-	p.explainError(err)
+	explainError(&p, err)
 	if errors.Is(err, cluster.ErrRefused) {
 		p.Severity = cluster.SeverityInfo
 		p.Text = "evenkeel is not authorized to read " + sources[source].name
 		p.Advice = advice.Do("grant", "See docs/connecting.md for the required permissions.")
 	}
-	d.addReadFailure(p, d.snapshot.Outcomes[source].Faults...).setCause("", err)
+	addReadFailure(d, p, d.Snapshot.Outcomes[source].Faults...).SetCause("", err)
 }
 
 // addReadFailure adds a problem that failed requests have caused. A running instance waits to see whether they fail
 // again. A command cannot wait, so it only excuses brokers in maintenance.
-func (d *detector) addReadFailure(p finding, faults ...cluster.Fault) *finding {
-	if !d.snapshot.IsSinglePoll {
-		p.Tolerated = retryPeriod
-	} else if len(faults) > 0 && !slices.ContainsFunc(faults, d.isUnannounced) {
+func addReadFailure(d *detect.Detector, p detect.Finding, faults ...cluster.Fault) *detect.Finding {
+	if !d.Snapshot.IsSinglePoll {
+		p.Tolerated = detect.RetryPeriod
+	} else if len(faults) > 0 && !slices.ContainsFunc(faults, func(f cluster.Fault) bool { return isUnannounced(d, f) }) {
 		p.Severity = cluster.SeverityInfo
 	}
-	return d.addFinding(p)
+	return d.AddFinding(p)
 }
 
 // isUnannounced reports whether the target of a fault is anything but a broker in maintenance.
-func (d *detector) isUnannounced(f cluster.Fault) bool {
-	return !slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool {
+func isUnannounced(d *detect.Detector, f cluster.Fault) bool {
+	return !slices.ContainsFunc(d.Snapshot.Brokers, func(b cluster.Broker) bool {
 		isTarget := f.Target == cluster.BrokerTarget(b.ID) || f.Target == cluster.LookupTarget(b.ID)
-		return isTarget && d.isAnnounced(cluster.NodeName(b.ID))
+		return isTarget && d.IsAnnounced(cluster.NodeName(b.ID))
 	})
 }
 
-// explainError describes an error with a known cause.
-func (p *finding) explainError(err error) {
+// Error describes an error with a known cause.
+func explainError(p *detect.Finding, err error) {
 	switch {
 	case errors.Is(err, kafka.ErrNoGroupList):
 		p.Reason = kafka.ErrNoGroupList.Error()
@@ -250,35 +243,35 @@ func (p *finding) explainError(err error) {
 		p.Advice = advice.Do("check hung disk", "Check the broker for a hung disk. To resume the requests after it has recovered, see docs/disks.md#hung-disks.")
 	case errors.Is(err, kafka.ErrIncomplete):
 		p.Reason = "a broker is responding but has not received any metadata from the controller"
-		p.Advice = checkControllerReaches
+		p.Advice = explain.CheckControllerReaches
 	}
 }
 
 // checkFaults adds the sources that could only be read in part. Brokers and ZooKeeper servers have their own checks.
-func (d *detector) checkFaults() {
-	for source, o := range d.snapshot.Outcomes {
+func checkFaults(d *detect.Detector) {
+	for source, o := range d.Snapshot.Outcomes {
 		if o.Err == nil && source != cluster.SourceProbes && source != cluster.SourceEnsemble {
-			d.addFaults(source, o.Faults)
+			addFaults(d, source, o.Faults)
 		}
 	}
 }
 
 // seesFault is false for a denial while a coordinator is loading, because the denied group may have moved there.
-func (d *detector) seesFault(p *cluster.Problem) bool {
+func seesFault(d *detect.Detector, p *cluster.Problem) bool {
 	isDeniedGroup := p.Key.Subject == string(cluster.SourceGroups) && p.State == cluster.ReasonPermission
-	if isDeniedGroup && len(d.snapshot.Outcomes[cluster.SourceGroups].Passing) > 0 {
+	if isDeniedGroup && len(d.Snapshot.Outcomes[cluster.SourceGroups].Passing) > 0 {
 		return false
 	}
-	if p.State == cluster.ReasonDamaged && d.snapshot.ZooKeeperUnread {
+	if p.State == cluster.ReasonDamaged && d.Snapshot.ZooKeeperUnread {
 		return false
 	}
-	return d.seesSource(p)
+	return seesSource(d, p)
 }
 
 // addFaults adds the targets that could not be read. A damaged znode hides only itself, so it is information. So is a
 // fault of a source without a collector; see checkStatus.
-func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
-	isDenied := len(faults) > 0 && d.isDenied(source)
+func addFaults(d *detect.Detector, source cluster.Source, faults []cluster.Fault) {
+	isDenied := len(faults) > 0 && isDenied(d, source)
 	for _, f := range faults {
 		if isDenied && kafka.IsUnauthorized(f.Err) {
 			continue
@@ -288,13 +281,13 @@ func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 		if source == cluster.SourceConfigs && f.Reason == string(cluster.BrokerTimeout) {
 			key.Item = ""
 		}
-		if d.isKafkasFault(source, f.Err) {
+		if d.IsKafkasFault(source, f.Err) {
 			continue
 		}
-		p := finding{Problem: cluster.Problem{
+		p := detect.Finding{Problem: cluster.Problem{
 			Key: key, Subject: sources[source].collector, Visibility: true,
 			Text:   fmt.Sprintf("evenkeel cannot read some %s", sources[source].name),
-			Reason: f.Target + ": " + explain(f.Reason).reason,
+			Reason: f.Target + ": " + explain.State(f.Reason).Reason,
 			Advice: checkError,
 		}}
 		if p.Subject == "" || f.Refused || f.Reason == cluster.ReasonDamaged {
@@ -310,7 +303,7 @@ func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 			p.Advice = advice.Join(advice.Do("correct znode", "Back up the znode, then correct it with zookeeper-shell.sh."),
 				advice.DataLoss("unchecked edit", "Kafka does not validate your changes, so an incorrect replica list or ISR causes data loss."))
 		}
-		p.explainError(f.Err)
-		d.addReadFailure(p, f).setCause(f.Reason, f.Err)
+		explainError(&p, f.Err)
+		addReadFailure(d, p, f).SetCause(f.Reason, f.Err)
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/problems/explain"
 )
 
 // slowPeriod is how long requests wait in a ZooKeeper server until it is slow.
@@ -17,9 +19,9 @@ const slowPeriod = 2 * time.Minute
 // warmUp is how long a restarted broker may still fall behind after it was first in sync.
 const warmUp = time.Minute
 
-func (d *detector) checkDataLoss() {
-	loss := d.snapshot.History.DataLoss
-	if d.snapshot.Finished.Sub(loss.At) >= cluster.DataLossPeriod {
+func checkDataLoss(d *detect.Detector) {
+	loss := d.Snapshot.History.DataLoss
+	if d.Snapshot.Finished.Sub(loss.At) >= cluster.DataLossPeriod {
 		return
 	}
 	lost := cluster.FirstNames(loss.Topics)
@@ -27,16 +29,16 @@ func (d *detector) checkDataLoss() {
 	if loss.Messages > 0 {
 		text = "At least " + cluster.Plural(int(loss.Messages), "message was", "messages were") + " lost"
 	}
-	p := d.add(cluster.Problem{
+	p := d.Add(cluster.Problem{
 		Since:   loss.At,
 		Text:    text,
 		Reason:  "a replica that was not in sync became the leader, or a log was truncated",
 		Effects: []cluster.Effect{lost.Effect("%s affected", cluster.Plural(lost.Count, "topic is", "topics are"))},
-		Advice:  advice.Join(advice.Do("notify owners", "Notify the owners of the affected topics."), d.preventLoss(loss.Topics)),
+		Advice:  advice.Join(advice.Do("notify owners", "Notify the owners of the affected topics."), preventLoss(d, loss.Topics)),
 	})
 	p.Culprits = []lifecycle.Observation{{Culprit: lifecycle.Culprit{Name: "lost messages", Fault: fmt.Sprint(loss.At.Unix())}}}
 	var latest cluster.Names
-	for _, l := range d.snapshot.History.Losses {
+	for _, l := range d.Snapshot.History.Losses {
 		latest.AddPartition(cluster.PartitionName{Topic: l.Topic, Partition: l.Partition})
 	}
 	if latest.Count > 0 {
@@ -45,9 +47,9 @@ func (d *detector) checkDataLoss() {
 }
 
 // preventLoss returns the step that fits the unclean.leader.election.enable of the topics that lost messages.
-func (d *detector) preventLoss(topics []string) advice.Advice {
+func preventLoss(d *detect.Detector, topics []string) advice.Advice {
 	suspects := cluster.FirstNames(slices.DeleteFunc(slices.Clone(topics), func(name string) bool {
-		t := d.metadata.Topic(name)
+		t := d.Metadata.Topic(name)
 		return t != nil && t.UncleanElection != nil && !*t.UncleanElection
 	}))
 	if suspects.Count == 0 {
@@ -57,34 +59,34 @@ func (d *detector) preventLoss(topics []string) advice.Advice {
 		"If so, set it to false, unless the owners prefer a loss to downtime.", suspects.Of("topic"))
 }
 
-func (d *detector) checkRegistrations(b *cluster.Broker) {
-	s := d.snapshot
-	if f := countFlapping(s, b.ID, s.History.Registrations[b.ID], 0); d.exceeds(alert.BrokerFlapping, float64(f.all)) {
+func checkRegistrations(d *detect.Detector, b *cluster.Broker) {
+	s := d.Snapshot
+	if f := detect.CountFlapping(s, b.ID, s.History.Registrations[b.ID], 0); d.Exceeds(alert.BrokerFlapping, float64(f.All)) {
 		p := cluster.Problem{
 			Key:     cluster.KindRegistrations.OfBroker(b.ID),
-			Text:    fmt.Sprintf("%s registered %d times within an hour", b.Name(), f.all),
+			Text:    fmt.Sprintf("%s registered %d times within an hour", b.Name(), f.All),
 			Steady:  cluster.SteadyTexts{Text: b.Name() + " keeps registering again"},
-			Figures: []cluster.Figure{cluster.CountFigure("Registrations within an hour", f.all)},
+			Figures: []cluster.Figure{cluster.CountFigure("Registrations within an hour", f.All)},
 			Advice: advice.Join(advice.Do("check restarts", "Check whether broker %d keeps restarting, and search its log (server.log) for session timeouts.", b.ID),
 				advice.DataLoss("empty disk", "Do NOT wipe the broker's disk, which may hold the only copy of a partition.")),
 		}
-		d.addFlapping(p, alert.BrokerFlapping, f)
+		d.AddFlapping(p, alert.BrokerFlapping, f)
 	}
 }
 
-func (d *detector) checkISRs(b *cluster.Broker) {
-	s := d.snapshot
-	f := countFlapping(s, b.ID, s.History.ISRSteps[b.ID], warmUp)
-	isFlapping := d.exceeds(alert.ISRFlapping, float64(f.all))
+func checkISRs(d *detect.Detector, b *cluster.Broker) {
+	s := d.Snapshot
+	f := detect.CountFlapping(s, b.ID, s.History.ISRSteps[b.ID], warmUp)
+	isFlapping := d.Exceeds(alert.ISRFlapping, float64(f.All))
 	isStalled := slices.ContainsFunc(s.History.ISREpisodes, func(e cluster.ISREpisode) bool { return e.Broker == b.ID && isEndlessStall(e) })
 	if !isFlapping && !isStalled {
 		return
 	}
 	p := cluster.Problem{
 		Key:     cluster.KindISR.OfBroker(b.ID),
-		Text:    fmt.Sprintf("%s fell behind or lost its followers %d times within half an hour", b.Name(), f.all),
+		Text:    fmt.Sprintf("%s fell behind or lost its followers %d times within half an hour", b.Name(), f.All),
 		Steady:  cluster.SteadyTexts{Text: b.Name() + " keeps falling behind or losing its followers"},
-		Figures: []cluster.Figure{cluster.CountFigure("Interruptions within half an hour", f.all)},
+		Figures: []cluster.Figure{cluster.CountFigure("Interruptions within half an hour", f.All)},
 		Advice:  advice.Do("check unstable broker", "Check broker %d for slow disks, network problems, long GC pauses and high load.", b.ID),
 	}
 	if !isFlapping {
@@ -100,10 +102,10 @@ func (d *detector) checkISRs(b *cluster.Broker) {
 		p.Advice.Add(advice.Do("check link", "Only one leader is affected, so also check broker %d and the network between the two.", links[0].Leader))
 	}
 	if isStalled {
-		d.add(p)
+		d.Add(p)
 		return
 	}
-	d.addFlapping(p, alert.ISRFlapping, f)
+	d.AddFlapping(p, alert.ISRFlapping, f)
 }
 
 // isEndlessStall reports whether a leader keeps waiting for a follower. No partition is under-replicated then, so no
@@ -122,16 +124,16 @@ func flappingLinks(s *cluster.Snapshot, broker int32) (links []cluster.Link) {
 	return links
 }
 
-func (d *detector) responses() map[int32]cluster.Responses {
-	if d.isBuiltIn {
-		return cluster.BuiltInResponses(&d.snapshot.History)
+func responses(d *detect.Detector) map[int32]cluster.Responses {
+	if d.IsBuiltIn {
+		return cluster.BuiltInResponses(&d.Snapshot.History)
 	}
-	return d.snapshot.History.Responses
+	return d.Snapshot.History.Responses
 }
 
 // isSlow reports whether a broker is repeatedly slower than the others. If most brokers take turns at that, none is.
-func (d *detector) isSlow(broker int32) bool {
-	all := d.responses()
+func isSlow(d *detect.Detector, broker int32) bool {
+	all := responses(d)
 	if all[broker].Slow < cluster.SlowResponses {
 		return false
 	}
@@ -144,12 +146,12 @@ func (d *detector) isSlow(broker int32) bool {
 	return 2*similar <= len(all)
 }
 
-func (d *detector) checkSlowBroker(b *cluster.Broker) {
-	if !b.Probe.Answered() || !d.isSlow(b.ID) {
+func checkSlowBroker(d *detect.Detector, b *cluster.Broker) {
+	if !b.Probe.Answered() || !isSlow(d, b.ID) {
 		return
 	}
-	r := d.responses()[b.ID]
-	d.add(cluster.Problem{
+	r := responses(d)[b.ID]
+	d.Add(cluster.Problem{
 		Key:  cluster.KindSlowBroker.OfBroker(b.ID),
 		Text: b.Name() + " is responding slowly",
 		Reason: fmt.Sprintf("it was slow in %s polls; its last slow response took %s ms, compared with %s ms for the other brokers",
@@ -162,30 +164,32 @@ func (d *detector) checkSlowBroker(b *cluster.Broker) {
 	})
 }
 
-func seesResponse(_ *detector, b *cluster.Broker) bool { return b.Probe.Answered() || b.IsDown() }
+func seesResponse(_ *detect.Detector, b *cluster.Broker) bool {
+	return b.Probe.Answered() || b.IsDown()
+}
 
-func (d *detector) checkSlowServers() {
-	for server, since := range d.snapshot.History.SlowSince {
-		isRead := d.servers(func(s *cluster.Server) bool { return s.Name == server && s.Status == cluster.ServerOK }).Count > 0
+func checkSlowServers(d *detect.Detector) {
+	for server, since := range d.Snapshot.History.SlowSince {
+		isRead := servers(d, func(s *cluster.Server) bool { return s.Name == server && s.Status == cluster.ServerOK }).Count > 0
 		if !isRead {
 			continue
 		}
-		p := finding{Problem: cluster.Problem{
+		p := detect.Finding{Problem: cluster.Problem{
 			Key:    cluster.ProblemKey{Subject: server},
 			Text:   "ZooKeeper server " + server + " is slow",
 			Reason: "requests have been queuing on the server for several minutes",
 			Advice: advice.Join(advice.Do("check slow server", "Check the server for a slow disk, long GC pauses and high load."),
 				advice.DataLoss("move logs", "If you change dataLogDir, move the transaction logs too, or the server will lose data.")),
 		}}
-		if d.snapshot.Finished.Sub(since) < slowPeriod {
+		if d.Snapshot.Finished.Sub(since) < slowPeriod {
 			p.Reason = "requests are queuing on the server"
-			if !d.snapshot.IsSinglePoll {
-				d.addEarly(p)
+			if !d.Snapshot.IsSinglePoll {
+				d.AddEarly(p)
 				continue
 			}
 			p.Tolerated = slowPeriod
 		}
-		d.addFinding(p)
+		d.AddFinding(p)
 	}
 }
 
@@ -222,39 +226,39 @@ func stopsFollowers(s *cluster.Snapshot, terms []cluster.Term) bool {
 
 // checkTerms adds that the active controller or the ZooKeeper leader keeps changing. A term does not count if
 // an orderly restart has ended the one before. Nor does the first term of each node, because polls can miss a short restart.
-func (d *detector) checkTerms() {
-	for role, terms := range d.snapshot.History.Terms {
+func checkTerms(d *detect.Detector) {
+	for role, terms := range d.Snapshot.History.Terms {
 		var leaders cluster.Names
 		hasLed := map[string]bool{}
-		var reelections flapping
-		isRoll := stopsFollowers(d.snapshot, terms)
+		var reelections detect.Flapping
+		isRoll := stopsFollowers(d.Snapshot, terms)
 		for i, term := range terms {
 			switch {
 			case !hasLed[term.Leader]:
 				leaders.Add(term.Leader)
-			case !isRoll, !cluster.InOrderlyRestart(d.snapshot, terms[i-1].Leader, term.Start):
-				reelections.add(term.IsAnnounced || cluster.InAnnouncedRestart(d.snapshot, terms[i-1].Leader, term.Start))
+			case !isRoll, !cluster.InOrderlyRestart(d.Snapshot, terms[i-1].Leader, term.Start):
+				reelections.Add(term.IsAnnounced || cluster.InAnnouncedRestart(d.Snapshot, terms[i-1].Leader, term.Start))
 			}
 			hasLed[term.Leader] = true
 		}
-		if reelections.all == 0 || !d.exceeds(alert.ControllerFlapping, float64(reelections.all)) {
+		if reelections.All == 0 || !d.Exceeds(alert.ControllerFlapping, float64(reelections.All)) {
 			continue
 		}
 		p := cluster.Problem{
 			Key:  cluster.ProblemKey{Subject: role},
 			Text: "The active controller keeps changing",
 			Reason: fmt.Sprintf("there were at least %s in the last %s, won by %s", cluster.Plural(len(terms)-1, "election", "elections"),
-				cluster.Duration(d.snapshot.Finished.Sub(terms[1].Start)), leaders.Of("node")),
+				cluster.Duration(d.Snapshot.Finished.Sub(terms[1].Start)), leaders.Of("node")),
 			Steady:  cluster.SteadyTexts{Reason: "the elections were won by " + leaders.Of("node")},
-			Figures: []cluster.Figure{cluster.CountFigure("Recent elections"+atLeast, len(terms)-1)},
+			Figures: []cluster.Figure{cluster.CountFigure("Recent elections"+detect.AtLeast, len(terms)-1)},
 			Claims:  []cluster.Claim{{ID: cluster.ClaimElections}},
 			Effects: []cluster.Effect{{Text: "during each election, partitions cannot get new leaders and topics cannot be changed"}},
 			Advice: advice.Join(advice.Do("check elections", "Check the logs of these nodes for the cause of the elections, such as long GC pauses, a slow disk or packet loss."),
-				d.keepHealthyBrokers()),
+				explain.KeepHealthyBrokers(d)),
 		}
 		if role == cluster.ElectedZooKeeper {
 			p.Text = "The ZooKeeper leader keeps changing"
 		}
-		d.addFlapping(p, alert.ControllerFlapping, reelections)
+		d.AddFlapping(p, alert.ControllerFlapping, reelections)
 	}
 }

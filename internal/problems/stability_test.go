@@ -1,77 +1,31 @@
-package problems
+package problems_test
 
 import (
-	"encoding/json"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
-	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/nodes"
 	"github.com/evenkeel/evenkeel/internal/replication"
+	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
-
-// watched is a cluster that is polled by one process after another.
-type watched struct {
-	records  nodes.Tracker
-	counters *tracking.Counters
-	replicas replication.Tracker
-	problems *Tracker
-	// last is the last snapshot of the current process.
-	last *cluster.Snapshot
-}
-
-// newWatched returns a cluster that has not been polled yet.
-func newWatched() watched { return watched{counters: tracking.NewCounters(), problems: &Tracker{}} }
-
-// restart replaces the process by one that knows only what the state file contains.
-func (w *watched) restart(t *testing.T, now time.Time) {
-	t.Helper()
-	history := w.last.History.SavedHistory
-	saved := w.problems.Save(w.last)
-	saved.Links = w.replicas.SavedLinks()
-	data, err := json.Marshal([]any{history, saved})
-	if err != nil {
-		t.Fatal(err)
-	}
-	history = cluster.SavedHistory{}
-	saved = lifecycle.Saved{}
-	if err := json.Unmarshal(data, &[]any{&history, &saved}); err != nil {
-		t.Fatal(err)
-	}
-	restarts := w.last.Restarts
-	*w = newWatched()
-	w.records.Restore(restarts, history, now)
-	w.counters.Restore(history, now)
-	w.replicas.Restore(history, saved.Links, now)
-	w.problems.Restore(saved, now)
-}
-
-// poll sets the problems of the next snapshot.
-func (w *watched) poll(s *cluster.Snapshot) {
-	w.records.Update(s)
-	w.counters.Observe(s, tracking.Compare(w.last, s))
-	w.replicas.Update(s, replication.Compare(w.last, s))
-	s.Problems, _, _ = w.problems.Update(s)
-	w.last = s
-}
 
 // play polls a cluster every minute and returns the problems of each. Evenkeel restarts before the
 // given minutes. Broker 0 never does.
 func play(t *testing.T, scene func(minute int) *cluster.Snapshot, restarts ...int) (problems []string) {
 	t.Helper()
-	w := newWatched()
+	w := problemstest.NewWatched()
 	for minute := range 120 {
 		s := scene(minute)
 		s.Started = clustertest.T0.Add(time.Duration(minute) * time.Minute)
 		s.Finished = s.Started
 		if slices.Contains(restarts, minute) {
-			w.restart(t, s.Finished)
+			w.Restart(t, s.Finished)
 		}
-		w.poll(s)
+		w.Poll(s)
 		problems = append(problems, clustertest.Keys(s.Problems))
 		if since := s.History.RegisteredSince[0]; !since.Equal(clustertest.T0) {
 			t.Fatalf("minute %d, restarts at %v: registered since %s, want %s", minute, restarts, since, clustertest.T0)
@@ -174,7 +128,7 @@ func TestRestoredHistory(t *testing.T) {
 		restarted.Observe(s, tracking.Changes{})
 		replicas.Restore(c.saved, nil, s.Finished)
 		replicas.Update(s, replication.Changes{})
-		clustertest.Equal(t, c.name, clustertest.Keys(detect(s)), c.want)
+		clustertest.Equal(t, c.name, clustertest.Keys(problemstest.Problems(s)), c.want)
 		clustertest.Equal(t, c.name+": registrations", len(s.History.Registrations[0]) > 0, c.want != "")
 		clustertest.Equal(t, c.name+": registered since", s.History.RegisteredSince[1], clustertest.T0)
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
 // unknownOrder is the advice if evenkeel cannot see which replicas are stale.
@@ -28,23 +29,23 @@ type startOrder struct {
 
 type startOrders map[cluster.ProblemKey]*startOrder
 
-func (d *detector) startOrders() startOrders {
+func findStartOrders(d *detect.Detector) startOrders {
 	orders := startOrders{}
-	if len(d.impacts.outages) == 0 {
+	if len(d.Impacts.Outages) == 0 {
 		return orders
 	}
-	for t, p := range d.metadata.Partitions() {
+	for t, p := range d.Metadata.Partitions() {
 		if t.UncleanElection != nil && !*t.UncleanElection {
 			continue
 		}
 		name := cluster.NameOf(t, p)
-		if d.impacts.outages[name].alert != alert.Offline || len(p.Replicas) == 1 {
+		if d.Impacts.Outages[name].Alert != alert.Offline || len(p.Replicas) == 1 {
 			continue
 		}
 		complete := p.Electable()
 		var downTogether []int32
 		for _, id := range p.Replicas {
-			switch b := d.snapshot.Broker(id); {
+			switch b := d.Snapshot.Broker(id); {
 			case b == nil, slices.Contains(complete, id):
 			case b.IsDown():
 				orders.add(cluster.BrokerKey(id), name, complete, id)
@@ -72,20 +73,20 @@ func (orders startOrders) add(key cluster.ProblemKey, name cluster.PartitionName
 }
 
 // addStartOrders puts the order before the other steps. It must run after the brokers and their log directories are checked.
-func (d *detector) addStartOrders() {
-	orders := d.startOrders()
-	for _, p := range d.problems {
+func addStartOrders(d *detect.Detector) {
+	orders := findStartOrders(d)
+	for _, p := range d.Problems {
 		switch {
 		case orders[p.Key] != nil:
-			p.Advice = advice.Join(d.describeOrder(orders[p.Key], orders), p.Advice)
-		case d.seesAllPartitions():
+			p.Advice = advice.Join(describeOrder(d, orders[p.Key], orders), p.Advice)
+		case d.SeesAllPartitions():
 		case p.Alert == alert.BrokerDown.Name, p.Key == cluster.KeyBrokersDown:
 			p.Advice = advice.Join(unknownOrder, p.Advice)
 		}
 	}
 }
 
-func (d *detector) describeOrder(order *startOrder, all startOrders) advice.Advice {
+func describeOrder(d *detect.Detector, order *startOrder, all startOrders) advice.Advice {
 	if order.isUnknown {
 		return unknownOrder
 	}
@@ -95,12 +96,12 @@ func (d *detector) describeOrder(order *startOrder, all startOrders) advice.Advi
 		return all[cluster.BrokerKey(id)] != nil || all[cluster.KindLogDir.OfBroker(id)] != nil
 	}
 	// A broker that should start first may have stale replicas of its own, or of partitions that evenkeel cannot see.
-	if slices.ContainsFunc(order.complete, hasToWait) || !d.seesAllPartitions() {
+	if slices.ContainsFunc(order.complete, hasToWait) || !d.SeesAllPartitions() {
 		return advice.Join(advice.Start("disable unclean election", "There may be no safe order in which to start the brokers. First make sure that all topics with offline partitions have "+
 			"unclean.leader.election.enable=false; see the KafkaOfflinePartitions runbook."), loss)
 	}
 	verb := "Repair"
-	if slices.ContainsFunc(order.complete, d.snapshot.IsUnregistered) {
+	if slices.ContainsFunc(order.complete, d.Snapshot.IsUnregistered) {
 		verb = "Start"
 	}
 	return advice.Join(advice.Start("start complete replicas", "%s %s first, with the existing data intact (not with an empty disk). Wait until a leader is elected for %s. "+

@@ -5,6 +5,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
 // stuckDeletion is how long the deletion of a topic may take.
@@ -12,16 +13,16 @@ const stuckDeletion = time.Hour
 
 // checkDeletions adds topics that have been waiting for their deletion for long. Kafka deletes a topic when
 // all brokers with a replica are running and no reassignment moves it.
-func (d *detector) checkDeletions() {
-	if !d.seesDeletions(nil) {
+func checkDeletions(d *detect.Detector) {
+	if !seesDeletions(d, nil) {
 		return
 	}
 	var waiting, inUse cluster.Names
-	since := d.snapshot.Finished
+	since := d.Snapshot.Finished
 	replicas := map[int32]bool{} // brokers with replicas of these topics
-	for i := range d.metadata.Topics {
-		t := &d.metadata.Topics[i]
-		if t.DeletionRequested.IsZero() || d.snapshot.Finished.Sub(t.DeletionRequested) < stuckDeletion {
+	for i := range d.Metadata.Topics {
+		t := &d.Metadata.Topics[i]
+		if t.DeletionRequested.IsZero() || d.Snapshot.Finished.Sub(t.DeletionRequested) < stuckDeletion {
 			continue
 		}
 		waiting.Add(t.Name)
@@ -40,7 +41,7 @@ func (d *detector) checkDeletions() {
 	if waiting.Count == 0 {
 		return
 	}
-	down := cluster.BrokerIDs(d.snapshot, func(b *cluster.Broker) bool { return replicas[b.ID] && b.IsDown() })
+	down := cluster.BrokerIDs(d.Snapshot, func(b *cluster.Broker) bool { return replicas[b.ID] && b.IsDown() })
 	p := cluster.Problem{
 		Severity: cluster.SeverityInfo, Since: since,
 		Text: "Topics are pending deletion",
@@ -49,11 +50,11 @@ func (d *detector) checkDeletions() {
 		},
 	}
 	p.Reason, p.Advice = whyNotDeleted(cluster.BrokerNames(down), inUse)
-	d.add(p)
+	d.Add(p)
 }
 
-func (d *detector) seesDeletions(*cluster.Problem) bool {
-	return d.metadata != nil && d.metadata.DeletionsKnown
+func seesDeletions(d *detect.Detector, _ *cluster.Problem) bool {
+	return d.Metadata != nil && d.Metadata.DeletionsKnown
 }
 
 func whyNotDeleted(down, inUse cluster.Names) (reason string, action advice.Advice) {

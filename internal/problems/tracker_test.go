@@ -1,4 +1,4 @@
-package problems
+package problems_test
 
 import (
 	"encoding/json"
@@ -14,37 +14,16 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/nodes"
+	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/replication"
+	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
-
-// detect returns the problems of a single snapshot and sets them.
-func detect(s *cluster.Snapshot) []cluster.Problem {
-	s.Problems, _, _ = new(Tracker).Update(s)
-	return s.Problems
-}
-
-// findProblem returns one of the problems of a single snapshot, or nil.
-func findProblem(s *cluster.Snapshot, key cluster.ProblemKey) *cluster.Problem {
-	detect(s)
-	return s.Problem(key)
-}
-
-// detectorOf runs some checks on a single snapshot, and returns their detector.
-func detectorOf(s *cluster.Snapshot, kinds ...kind) (last *detector) {
-	capture := kind{check: func(d *detector) { last = d }, forbids: nothing}
-	new(engine).update(s, settings{
-		kinds:   append(slices.Clone(kinds), capture),
-		alerts:  alert.Defaults(),
-		ignores: func(cluster.ProblemKey) bool { return false },
-	})
-	return last
-}
 
 func TestProblemsStartAndResolve(t *testing.T) {
 	healthy := clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 0, []int32{0, 1}))
 	failedOver := clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 1, []int32{1}))
-	ps := Tracker{}
+	ps := problems.Tracker{}
 	step := func(s *cluster.Snapshot) (current, started, resolved []cluster.Problem) {
 		t.Helper()
 		current, started, resolved = ps.Update(s)
@@ -89,7 +68,7 @@ func TestProblemsBecomeWorse(t *testing.T) {
 	hung.Probe = cluster.Probe{Status: cluster.BrokerTimeout, Err: errors.New("i/o timeout")}
 	refusing := clustertest.Alive(0)
 	refusing.Probe = cluster.Probe{Status: cluster.BrokerRefused}
-	ps := Tracker{}
+	ps := problems.Tracker{}
 	for i, c := range []struct {
 		name            string
 		topic           cluster.Topic
@@ -117,7 +96,7 @@ func TestProblemsBecomeWorse(t *testing.T) {
 // Replicas catch up after a restart. That needs nobody unless it takes too long.
 func TestToleratedProblem(t *testing.T) {
 	lagging := clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 0, []int32{0}))
-	ps := Tracker{}
+	ps := problems.Tracker{}
 	for _, c := range []struct {
 		after    time.Duration
 		verdict  cluster.Verdict
@@ -141,7 +120,7 @@ func TestProblemsUnobserved(t *testing.T) {
 	offline := clustertest.Part(0, []int32{0}, cluster.NoLeader, []int32{0})
 	noController := clustertest.NewSnapshot(1, clustertest.Partitions(offline), clustertest.Brokers("down up")...)
 	noController.Controller = cluster.NewResult(cluster.Controller{})
-	ps := Tracker{}
+	ps := problems.Tracker{}
 	_, started, _ := ps.Update(noController)
 	clustertest.Equal(t, "started", clustertest.Keys(started), "controller, broker 0")
 
@@ -153,7 +132,7 @@ func TestProblemsUnobserved(t *testing.T) {
 	malformed.Controller = cluster.FailedResult[cluster.Controller](errors.New("malformed"))
 	current, started, resolved := ps.Update(malformed)
 	clustertest.Equal(t, "changes with one state unknown", clustertest.Keys(started)+clustertest.Keys(resolved), "status")
-	for _, p := range Fold(current) {
+	for _, p := range problems.Fold(current) {
 		clustertest.Equal(t, p.Key.String()+" observed", p.Observed, p.Key == cluster.BrokerKey(0))
 		clustertest.Equal(t, p.Key.String()+" severity", p.Severity, cluster.SeverityCritical)
 	}
@@ -167,7 +146,7 @@ func TestProblemsUnobserved(t *testing.T) {
 	unread.Registrations = cluster.FailedResult[map[int32]*cluster.Registration](nil)
 	unread.Controller = cluster.FailedResult[cluster.Controller](nil)
 	current, _, resolved = ps.Update(unread)
-	clustertest.Equal(t, "shown without registrations", clustertest.Keys(Fold(current)), "controller, broker 0, status")
+	clustertest.Equal(t, "shown without registrations", clustertest.Keys(problems.Fold(current)), "controller, broker 0, status")
 	clustertest.Equal(t, "resolved without registrations", clustertest.Keys(resolved), "")
 	for _, p := range current {
 		if p.Key == cluster.BrokerKey(0) && p.State != string(cluster.BrokerUnregistered) {
@@ -176,36 +155,20 @@ func TestProblemsUnobserved(t *testing.T) {
 	}
 }
 
-func TestFailedDiskUnobserved(t *testing.T) {
-	update := func(ps *Tracker, offline []int32, known bool) string {
-		p := clustertest.Part(0, []int32{0, 1}, 0, []int32{0})
-		healthy := clustertest.Part(1, []int32{0, 1}, 0, []int32{0, 1})
-		p.Offline = offline
-		m := clustertest.Partitions(p, healthy)
-		m.OfflineReplicasKnown = known
-		_, _, resolved := ps.Update(clustertest.NewSnapshot(0, m, clustertest.Brokers("up up")...))
-		return clustertest.Keys(resolved)
-	}
-	ps := Tracker{}
-	update(&ps, []int32{1}, true)
-	clustertest.Equal(t, "resolved while failed log directories are unknown", update(&ps, nil, false), "")
-	clustertest.Equal(t, "resolved", update(&ps, nil, true), "log directory 1")
-}
-
 // effectsOf returns the effects of a problem as "offline, under-replicated".
 func effectsOf(s *cluster.Snapshot, key string) string {
 	cause := cluster.ProblemKey{Kind: cluster.ProblemKind(key)}
 	if i := slices.IndexFunc(s.Problems, func(p cluster.Problem) bool { return p.Key.String() == key }); i >= 0 {
 		cause = s.Problems[i].Key
 	}
-	i := detectorOf(s).impacts.of(cause)
+	i := problemstest.DetectorOf(s).Impacts.Of(cause)
 	var found []string
 	for _, e := range []struct {
 		name string
 		n    int
 	}{
-		{"offline", i.offline.Count}, {"under min ISR", i.underMinISR.Count}, {"unreachable", i.unreachable.Count},
-		{"groups", i.groups.Count}, {"under-replicated", i.underReplicated.Count},
+		{"offline", i.Offline.Count}, {"under min ISR", i.UnderMinISR.Count}, {"unreachable", i.Unreachable.Count},
+		{"groups", i.Groups.Count}, {"under-replicated", i.UnderReplicated.Count},
 	} {
 		if e.n > 0 {
 			found = append(found, fmt.Sprintf("%s %d", e.name, e.n))
@@ -260,7 +223,7 @@ func TestEffectsBelongToCauses(t *testing.T) {
 			s := clustertest.NewSnapshot(0, c.metadata, c.brokers...)
 			waiting := cluster.Group{Name: "g", Members: 1, Topics: []cluster.GroupOffsets{{Topic: "t", Commits: []cluster.Commit{{}}}}}
 			s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{waiting}})
-			clustertest.Equal(t, "problems", clustertest.Keys(detect(s)), c.problems)
+			clustertest.Equal(t, "problems", clustertest.Keys(problemstest.Problems(s)), c.problems)
 			clustertest.Equal(t, "verdict", s.Verdict(), c.verdict)
 			for key, want := range c.effects {
 				clustertest.Equal(t, "effects of "+key, effectsOf(s, key), want)
@@ -284,183 +247,6 @@ func TestEffectNames(t *testing.T) {
 	clustertest.Equal(t, "effect without names", cluster.Effect{Text: "x"}.String(), "x")
 }
 
-func TestProblemsOfZooKeeper(t *testing.T) {
-	server := func(name string, mode cluster.ServerMode, status cluster.ServerStatus) cluster.Server {
-		return cluster.Server{Name: name, Address: name, Mode: mode, Status: status}
-	}
-	leader := server("z1", cluster.ModeLeader, cluster.ServerOK)
-	follower := server("z2", cluster.ModeFollower, cluster.ServerOK)
-	dead := server("z3", cluster.ModeUnreachable, cluster.ServerRefused)
-	notServing := server("z3", cluster.ModeNotServing, cluster.ServerNotServing)
-	for _, c := range []struct {
-		name     string
-		servers  []cluster.Server
-		problems string
-		verdict  cluster.Verdict
-	}{
-		{"healthy", []cluster.Server{leader, follower, server("z3", cluster.ModeFollower, cluster.ServerOK)}, "", cluster.Healthy},
-		{"one of three is down", []cluster.Server{leader, follower, dead}, cluster.KeyEnsemble.String(), cluster.Warning},
-		{
-			"one of five is down",
-			[]cluster.Server{leader, follower, dead, server("z4", cluster.ModeFollower, cluster.ServerOK), server("z5", cluster.ModeFollower, cluster.ServerOK)},
-			cluster.KeyEnsemble.String(),
-			cluster.Healthy,
-		},
-		{"no quorum", []cluster.Server{notServing, dead, dead}, cluster.KeyEnsemble.String(), cluster.Critical},
-		{"split", []cluster.Server{leader, server("z4", cluster.ModeLeader, cluster.ServerOK)}, cluster.ProblemKey{Kind: "ensemble leaders"}.String(), cluster.Critical},
-	} {
-		s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(0))
-		s.Ensemble = &cluster.Ensemble{Servers: c.servers}
-		if c.verdict == cluster.Critical {
-			s.Controller = cluster.NewResult(cluster.Controller{Exists: c.name != "no quorum"})
-		}
-		clustertest.Equal(t, c.name, clustertest.Keys(detect(s)), c.problems)
-		clustertest.Equal(t, c.name+": verdict", s.Verdict(), c.verdict)
-	}
-}
-
-// When ZooKeeper loses its quorum, the problem with a single server becomes worse. It is not
-// resolved.
-func TestZooKeeperLosesQuorum(t *testing.T) {
-	ps := Tracker{}
-	for i, modes := range [][]cluster.ServerMode{
-		{cluster.ModeLeader, cluster.ModeFollower, cluster.ModeUnreachable},
-		{cluster.ModeNotServing, cluster.ModeUnreachable, cluster.ModeUnreachable},
-	} {
-		s := clustertest.NewSnapshot(time.Duration(i), clustertest.Metadata(), clustertest.Alive(0))
-		s.Ensemble = &cluster.Ensemble{}
-		for j, mode := range modes {
-			status := cluster.ServerOK
-			if !mode.Serving() {
-				status = cluster.ServerRefused
-			}
-			s.Ensemble.Servers = append(
-				s.Ensemble.Servers,
-				cluster.Server{Name: fmt.Sprint("z", j), Address: fmt.Sprint("z", j), Mode: mode, Status: status},
-			)
-		}
-		_, started, resolved := ps.Update(s)
-		clustertest.Equal(t, fmt.Sprint("started in poll ", i), clustertest.Keys(started), cluster.KeyEnsemble.String())
-		clustertest.Equal(t, fmt.Sprint("resolved in poll ", i), clustertest.Keys(resolved), "")
-	}
-}
-
-func TestProblemsOfGroups(t *testing.T) {
-	group := func(change func(g *cluster.Group)) cluster.Group {
-		g := cluster.Group{
-			Name:    "g",
-			Members: 1,
-			MaxLag:  15 * time.Minute,
-			LagTime: cluster.AgeOf(time.Minute),
-			Verdict: cluster.GroupVerdict{Status: cluster.StatusOK},
-		}
-		change(&g)
-		return g
-	}
-	status := func(s cluster.GroupStatus) func(*cluster.Group) {
-		return func(g *cluster.Group) { g.Verdict.Status = s }
-	}
-	for name, c := range map[string]struct {
-		change   func(*cluster.Group)
-		alert    string
-		severity cluster.Severity
-	}{
-		"ok":          {status(cluster.StatusOK), "", 0},
-		"catching up": {status(cluster.StatusCatchingUp), "", 0},
-		"stalled":     {status(cluster.StatusStalled), "KafkaConsumerGroupLagging", cluster.SeverityInfo},
-		"stopped":     {status(cluster.StatusStopped), "KafkaConsumerGroupLagging", cluster.SeverityInfo},
-		"blocked":     {status(cluster.StatusBlocked), "KafkaConsumerGroupLagging", cluster.SeverityInfo},
-		"between runs": {func(g *cluster.Group) {
-			g.Verdict.Status = cluster.StatusStopped
-			g.UsualWait = time.Hour
-		}, "", 0},
-		"members missing": {status(cluster.StatusMembersMissing), "KafkaGroupMembersMissing", cluster.SeverityWarning},
-		"quiet": {func(g *cluster.Group) {
-			g.Verdict.Status = cluster.StatusStalled
-			g.Quiet = true
-		}, "", 0},
-		"abandoned": {func(g *cluster.Group) {
-			g.Verdict.Status = cluster.StatusStopped
-			g.Abandoned = true
-		}, "", 0},
-		"late": {func(g *cluster.Group) { g.LateSince = clustertest.T0 }, "KafkaConsumerGroupLagging", cluster.SeverityWarning},
-		"late and critical": {func(g *cluster.Group) {
-			g.LateSince = clustertest.T0
-			g.Critical = true
-		}, "KafkaConsumerGroupLagging", cluster.SeverityCritical},
-		"lost messages":          {func(g *cluster.Group) { g.LostAt = clustertest.T0.Add(-time.Minute) }, "KafkaConsumerGroupLostMessages", cluster.SeverityWarning},
-		"lost messages long ago": {func(g *cluster.Group) { g.LostAt = clustertest.T0.Add(-time.Hour) }, "", 0},
-	} {
-		s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(0))
-		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{group(c.change)}})
-		var got cluster.Problem
-		if ps := detect(s); len(ps) > 0 {
-			got = ps[0]
-		}
-		clustertest.Equal(t, name+": alert", got.Alert, c.alert)
-		clustertest.Equal(t, name+": severity", got.Severity, c.severity)
-	}
-}
-
-// A group whose coordinator could not be read still has its problem.
-func TestGroupProblemUnobserved(t *testing.T) {
-	snapshot := func(groups ...cluster.Group) *cluster.Snapshot {
-		s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(0))
-		s.Groups = cluster.NewResult(&cluster.Groups{Groups: groups})
-		return s
-	}
-	ps := Tracker{}
-	ps.Update(snapshot(cluster.Group{Name: "g", Members: 1, Verdict: cluster.GroupVerdict{Status: cluster.StatusStalled}}))
-	s := snapshot()
-	s.Outcomes[cluster.SourceGroups] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 0", Reason: "timeout"}}}
-	s.Groups = cluster.NewResult(&cluster.Groups{FailedCoordinators: []int32{0}})
-	_, _, resolved := ps.Update(s)
-	clustertest.Equal(t, "resolved while a coordinator does not answer", clustertest.Keys(resolved), "")
-	_, _, resolved = ps.Update(snapshot(cluster.Group{Name: "g", Verdict: cluster.GroupVerdict{Status: cluster.StatusUnknown}}))
-	clustertest.Equal(t, "resolved while the status is unknown", clustertest.Keys(resolved), "fault groups broker 0")
-	_, _, resolved = ps.Update(snapshot(cluster.Group{Name: "g", Verdict: cluster.GroupVerdict{Status: cluster.StatusStopped}}))
-	clustertest.Equal(t, "resolved while it is unknown for how long the group has been stopped", clustertest.Keys(resolved), "")
-	s = snapshot()
-	s.Brokers = append(
-		s.Brokers,
-		cluster.Broker{
-			ID:           1,
-			RegistryRead: true,
-			Registration: &cluster.Registration{ID: 1},
-			Probe:        cluster.Probe{Status: cluster.BrokerTimeout},
-		},
-	)
-	s.Summary.AssignmentKnown = false
-	_, _, resolved = ps.Update(s)
-	clustertest.Equal(t, "resolved while its coordinator may be down", clustertest.Keys(resolved), "")
-	_, _, resolved = ps.Update(snapshot())
-	clustertest.Equal(t, "resolved when the broker answers", clustertest.Keys(resolved), "broker 1")
-	_, _, resolved = ps.Update(snapshot())
-	clustertest.Equal(t, "resolved when the group is missing again", clustertest.Keys(resolved), "group g")
-}
-
-// A group that stalls because a broker is down is an effect. If it stalled before, it is not.
-func TestGroupProblemAsEffect(t *testing.T) {
-	snapshot := func(b cluster.Broker) *cluster.Snapshot {
-		s := clustertest.NewSnapshot(0, clustertest.Partitions(clustertest.Part(0, []int32{0}, 0, []int32{0})), b, clustertest.Alive(1))
-		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{{
-			Name:    "g",
-			Members: 1,
-			Verdict: cluster.GroupVerdict{Status: cluster.StatusStalled},
-			Topics:  []cluster.GroupOffsets{{Topic: "t", Commits: []cluster.Commit{{}}}},
-		}}})
-		return s
-	}
-	down := cluster.Broker{ID: 0, RegistryRead: true, Probe: cluster.Probe{Status: cluster.BrokerRefused}}
-	s := snapshot(down)
-	clustertest.Equal(t, "stalled because of the broker", clustertest.Keys(Fold(detect(s))), "broker 0")
-	clustertest.Equal(t, "effects", effectsOf(s, "broker 0"), "offline 1, groups 1")
-	ps := Tracker{}
-	ps.Update(snapshot(clustertest.Alive(0)))
-	current, _, _ := ps.Update(snapshot(down))
-	clustertest.Equal(t, "stalled before", clustertest.Keys(Fold(current)), "broker 0, group g")
-}
-
 // Only a series of polls shows these problems.
 func TestProblemsOfUnstableCluster(t *testing.T) {
 	type changes struct {
@@ -479,7 +265,7 @@ func TestProblemsOfUnstableCluster(t *testing.T) {
 			records.Update(s)
 			counters.Observe(s, found.leaders)
 			replicas.Update(s, found.isrs)
-			last = clustertest.Keys(detect(s))
+			last = clustertest.Keys(problemstest.Problems(s))
 		}
 		return last
 	}
@@ -529,53 +315,9 @@ func TestProblemsOfUnstableCluster(t *testing.T) {
 	clustertest.Equal(t, "unclean election long ago", play(20, time.Minute, unclean), "")
 }
 
-func TestProblemsOfSources(t *testing.T) {
-	healthy := clustertest.Partitions(clustertest.Part(0, []int32{0}, 0, []int32{0}))
-	for _, c := range []struct {
-		name     string
-		change   func(s *cluster.Snapshot)
-		problems string
-		verdict  cluster.Verdict
-	}{
-		{"no controller", func(s *cluster.Snapshot) { s.Controller = cluster.NewResult(cluster.Controller{}) }, cluster.KeyController.String(), cluster.Critical},
-		{"no controller answers", func(s *cluster.Snapshot) {
-			err := fmt.Errorf("%w: timeout", cluster.ErrNoController)
-			s.Registrations = cluster.FailedResult[map[int32]*cluster.Registration](err)
-			s.Controller = cluster.FailedResult[cluster.Controller](err)
-			s.Outcomes[cluster.SourceRegistry] = cluster.Outcome{Err: err}
-			s.Outcomes[cluster.SourceQuorum] = cluster.Outcome{Err: err}
-		}, cluster.KeyController.String(), cluster.Unknown},
-		{"no broker responds", func(s *cluster.Snapshot) { s.BrokersResponding = 0 }, cluster.KeyUnreachable.String(), cluster.Unknown},
-		{"partitions unreadable", func(s *cluster.Snapshot) {
-			s.Metadata = cluster.FailedResult[*cluster.TopicMetadata](errors.New("not read"))
-			s.Summary = nil
-			s.Outcomes[cluster.SourcePartitions] = cluster.Outcome{Err: errors.New("not read")}
-		}, "source partitions", cluster.Unknown},
-		{"a source that depends on a failed one", func(s *cluster.Snapshot) { s.Outcomes[cluster.SourceGroups] = cluster.Outcome{Err: cluster.ErrDepends} }, "", cluster.Healthy},
-		{"a single fault", func(s *cluster.Snapshot) {
-			s.Outcomes[cluster.SourceOffsets] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 0", Reason: "timeout"}}}
-		}, "fault offsets broker 0", cluster.Warning},
-		{"a coordinator that fails", func(s *cluster.Snapshot) {
-			s.Outcomes[cluster.SourceGroups] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 0", Reason: "timeout"}}}
-		}, "fault groups broker 0", cluster.Warning},
-		{"groups that were never permitted", func(s *cluster.Snapshot) {
-			s.Outcomes[cluster.SourceGroups] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 0", Reason: cluster.ReasonPermission, Refused: true}}}
-		}, "fault groups broker 0", cluster.Healthy},
-		{"skipped groups", func(s *cluster.Snapshot) { s.Groups = cluster.NewResult(&cluster.Groups{Limited: true}) }, "skipped groups", cluster.Healthy},
-		{"no proof of a controller", func(s *cluster.Snapshot) { s.Unconfirmed = true }, "unconfirmed", cluster.Healthy},
-		{"hidden topics", func(s *cluster.Snapshot) { s.HiddenTopics = true }, cluster.ProblemKey{Kind: "hidden topics"}.String(), cluster.Healthy},
-		{"imbalanced", func(s *cluster.Snapshot) { s.History.Imbalanced = 1 }, cluster.KeyImbalance.String(), cluster.Healthy},
-	} {
-		s := clustertest.NewSnapshot(0, healthy, clustertest.Alive(0))
-		c.change(s)
-		clustertest.Equal(t, c.name, clustertest.Keys(detect(s)), c.problems)
-		clustertest.Equal(t, c.name+": verdict", s.Verdict(), c.verdict)
-	}
-}
-
 // A critical problem that can no longer be checked does not make the verdict critical.
 func TestVerdictUnobservedProblem(t *testing.T) {
-	ps := Tracker{}
+	ps := problems.Tracker{}
 	leaderless := clustertest.NewSnapshot(
 		0,
 		clustertest.Partitions(clustertest.Part(0, []int32{0}, cluster.NoLeader, nil)),
@@ -592,37 +334,8 @@ func TestVerdictUnobservedProblem(t *testing.T) {
 	clustertest.Equal(t, "verdict when unreadable", s.Verdict(), cluster.Unknown)
 }
 
-// Failed logins at bootstrap addresses must be reported with what to check.
-func TestProblemsClusterUnreachable(t *testing.T) {
-	s := clustertest.Unreadable(1, errors.New("no registry"))
-	s.BrokersProbed = 1
-	s.BrokersResponding = 0
-	s.Outcomes[cluster.SourceProbes] = cluster.Outcome{Faults: []cluster.Fault{{
-		Target: "bootstrap address k:9092",
-		Reason: string(cluster.BrokerAuthError),
-		Err:    errors.New("bootstrap address k:9092: the login failed"),
-	}}}
-	ps := detect(s)
-	i := slices.IndexFunc(ps, func(p cluster.Problem) bool { return p.Key == cluster.KeyUnreachable })
-	if i < 0 || ps[i].State != string(cluster.BrokerAuthError) || !strings.Contains(ps[i].Detail, "bootstrap address k:9092") {
-		t.Errorf("problems %v", ps)
-	}
-}
-
-func TestOverview(t *testing.T) {
-	s := clustertest.NewSnapshot(
-		0,
-		clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 0, []int32{0})),
-		clustertest.Brokers("up down down")...,
-	)
-	s.Release = "3.9"
-	s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Status: cluster.ServerOK}, {Status: cluster.ServerRefused}}}
-	clustertest.Equal(t, "overview", Overview(s), "Kafka 3.9, 1 of 2 brokers, 1 partition, ZooKeeper 1 of 2")
-	clustertest.Equal(t, "overview without data", Overview(clustertest.Unreadable(0, nil)), "Kafka")
-}
-
 // restore returns problems that were saved at the time of a snapshot and restored later.
-func restore(t *testing.T, s *cluster.Snapshot, later time.Duration) *Tracker {
+func restore(t *testing.T, s *cluster.Snapshot, later time.Duration) *problems.Tracker {
 	t.Helper()
 	data, err := json.Marshal(lifecycle.Saved{At: s.Finished, Problems: s.Problems})
 	if err != nil {
@@ -632,7 +345,7 @@ func restore(t *testing.T, s *cluster.Snapshot, later time.Duration) *Tracker {
 	if err := json.Unmarshal(data, &saved); err != nil {
 		t.Fatal(err)
 	}
-	ps := &Tracker{}
+	ps := &problems.Tracker{}
 	ps.Restore(saved, s.Finished.Add(later))
 	return ps
 }
@@ -644,7 +357,7 @@ func TestRestoredProblems(t *testing.T) {
 		return clustertest.NewSnapshot(at, failedOver, clustertest.Brokers("down up")...)
 	}
 
-	ps := &Tracker{}
+	ps := &problems.Tracker{}
 	ps.Update(clustertest.NewSnapshot(0, healthy, clustertest.Brokers("up up")...))
 	s := failed(time.Minute)
 	s.Problems, _, _ = ps.Update(s)
@@ -662,7 +375,7 @@ func TestRestoredProblems(t *testing.T) {
 	).Update(clustertest.NewSnapshot(2*time.Minute, healthy, clustertest.Brokers("up up")...))
 	clustertest.Equal(t, "resolved meanwhile", clustertest.Keys(resolved), "broker 0")
 
-	for name, ps := range map[string]*Tracker{
+	for name, ps := range map[string]*problems.Tracker{
 		"old record":           restore(t, s, cluster.MaxSavedAge+time.Second),
 		"record of the future": restore(t, s, -time.Second),
 		"no record":            {},
@@ -681,7 +394,7 @@ func TestRestoredProblemsOfSeveralPolls(t *testing.T) {
 		return s
 	}
 	s := snapshot(0, cluster.StatusStalled)
-	clustertest.Equal(t, "before", clustertest.Keys(detect(s)), "group g")
+	clustertest.Equal(t, "before", clustertest.Keys(problemstest.Problems(s)), "group g")
 
 	ps := restore(t, s, time.Minute)
 	current, _, _ := ps.Update(snapshot(time.Minute, cluster.StatusUnknown))
@@ -692,7 +405,7 @@ func TestRestoredProblemsOfSeveralPolls(t *testing.T) {
 }
 
 func TestProblemReplacesAnother(t *testing.T) {
-	ps := Tracker{}
+	ps := problems.Tracker{}
 	update := func(at time.Duration, change func(g *cluster.Group)) (current, started []cluster.Problem) {
 		s := clustertest.NewSnapshot(at, clustertest.Metadata(), clustertest.Alive(0))
 		g := cluster.Group{Name: "g", Members: 1, Verdict: cluster.GroupVerdict{Status: cluster.StatusStalled}}
@@ -710,45 +423,9 @@ func TestProblemReplacesAnother(t *testing.T) {
 	clustertest.Equal(t, "since", current[0].Since, clustertest.T0.Add(time.Hour))
 }
 
-func TestSeveralBrokersDown(t *testing.T) {
-	lastIn1 := clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, cluster.NoLeader, []int32{1}))
-	s := clustertest.NewSnapshot(0, lastIn1, clustertest.Brokers("down down up")...)
-	all := detect(s)[0]
-	clustertest.Equal(t, "text", all.Text, "2 of 2 brokers are down (0, 1)")
-	clustertest.Equal(t, "start broker 1 first", strings.HasPrefix(all.Action, "Start broker 1 first"), true)
-	// Broker 1 has the last in-sync replica, so its own alert is KafkaOfflinePartitions.
-	for id, severity := range []cluster.Severity{cluster.SeverityWarning, cluster.SeverityCritical} {
-		p := s.Problem(cluster.BrokerKey(int32(id)))
-		clustertest.Equal(t, "part", p.Part, true)
-		clustertest.Equal(t, "severity of a part", p.Severity, severity)
-	}
-	var tracker Tracker
-	for _, at := range []time.Duration{0, time.Hour, 2 * time.Hour} {
-		current, _, _ := tracker.Update(clustertest.NewSnapshot(at, lastIn1, clustertest.Brokers("down down up")...))
-		clustertest.Equal(t, "listed problems", clustertest.Keys(Fold(current)), all.Key.String())
-	}
-	clustertest.Equal(t, "one of them", detect(clustertest.NewSnapshot(0, lastIn1, clustertest.Brokers("up down")...))[0].Part, false)
-}
-
-// A failover of the controller takes seconds. In the first poll, it may have been missing for long.
-func TestControllerFailover(t *testing.T) {
-	missing := func(at time.Duration) *cluster.Snapshot {
-		s := clustertest.NewSnapshot(at, clustertest.Metadata(), clustertest.Alive(0))
-		s.Controller = cluster.NewResult(cluster.Controller{})
-		return s
-	}
-	clustertest.Equal(t, "in the first poll", detect(missing(0))[0].Severity, cluster.SeverityCritical)
-	ps := Tracker{}
-	ps.Update(clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(0)))
-	current, _, _ := ps.Update(missing(time.Second))
-	clustertest.Equal(t, "at first", current[0].Severity, cluster.SeverityInfo)
-	current, _, _ = ps.Update(missing(time.Minute))
-	clustertest.Equal(t, "after a minute", current[0].Severity, cluster.SeverityCritical)
-}
-
 // A broker that starts is registered before it responds. Its problem is resolved as it was reported.
 func TestResolvedAsReported(t *testing.T) {
-	ps := Tracker{}
+	ps := problems.Tracker{}
 	m := clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 1, []int32{1}))
 	ps.Update(clustertest.NewSnapshot(0, m, clustertest.Brokers("down up")...))
 	starting := clustertest.Alive(0)
@@ -758,50 +435,12 @@ func TestResolvedAsReported(t *testing.T) {
 	clustertest.Equal(t, "resolved", resolved[0].Text, "Broker 0 (h:9092) is down")
 }
 
-func TestGroupStuckSince(t *testing.T) {
-	for name, c := range map[string]struct {
-		commitsChanged, lagTime time.Duration // before now
-		want                    time.Duration
-	}{
-		"it was idle before":   {time.Hour, time.Minute, time.Minute},
-		"it was behind before": {time.Minute, time.Hour, time.Minute},
-	} {
-		g := cluster.Group{LagTime: cluster.AgeOf(c.lagTime)}
-		g.CommitsChanged = clustertest.T0.Add(-c.commitsChanged)
-		clustertest.Equal(t, name, clustertest.T0.Sub(stuckSince(&g, clustertest.T0)), c.want)
-	}
-	clustertest.Equal(t, "no commit was observed", stuckSince(&cluster.Group{LagTime: cluster.AgeOf(0)}, clustertest.T0).IsZero(), true)
-}
-
-// When ZooKeeper has a quorum again, evenkeel needs a moment to connect.
-func TestReconnectToZooKeeper(t *testing.T) {
-	ensemble := func(at time.Duration, mode cluster.ServerMode) *cluster.Snapshot {
-		s := clustertest.Unreadable(at, errors.New("no session"))
-		s.BrokersResponding = 1
-		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "z", Mode: mode, Status: cluster.ServerOK}}}
-		return s
-	}
-	ps := Tracker{}
-	ps.Update(clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(0)))
-	ps.Update(ensemble(time.Second, cluster.ModeNotServing))
-	for _, c := range []struct {
-		at   time.Duration
-		want cluster.Severity
-	}{{2 * time.Second, cluster.SeverityInfo}, {retryPeriod + 2*time.Second, cluster.SeverityCritical}} {
-		s := ensemble(c.at, cluster.ModeStandalone)
-		s.Problems, _, _ = ps.Update(s)
-		if p := s.Problem((cluster.ProblemKey{Kind: "source", Subject: string(cluster.SourceRegistry)})); p == nil || p.Severity != c.want {
-			t.Errorf("after %v: got %+v, want %v", c.at, p, c.want)
-		}
-	}
-}
-
 // While the state of a partition is unknown, problems with others start, but none ends.
 func TestProblemsBesideUnknownPartition(t *testing.T) {
 	unknown := clustertest.Topic("broken", cluster.Partition{ID: 0, Replicas: []int32{1}, Leader: cluster.NoLeader})
 	offline := clustertest.Topic("t", clustertest.Part(0, []int32{2}, 2, []int32{2}))
 	healthy := clustertest.Topic("t", clustertest.Part(0, []int32{2}, 1, []int32{1, 2}))
-	var tracker Tracker
+	var tracker problems.Tracker
 	for i, step := range []struct {
 		metadata *cluster.TopicMetadata
 		problems string
@@ -818,7 +457,7 @@ func TestProblemsBesideUnknownPartition(t *testing.T) {
 				offlineAlerts++
 			}
 		}
-		if clustertest.Keys(Fold(s.Problems)) != step.problems || offlineAlerts != 1 || !s.Problems[0].Observed {
+		if clustertest.Keys(problems.Fold(s.Problems)) != step.problems || offlineAlerts != 1 || !s.Problems[0].Observed {
 			t.Errorf("step %d: problems %+v", i, s.Problems)
 		}
 	}
@@ -829,4 +468,52 @@ func TestProblemsBesideUnknownPartition(t *testing.T) {
 			t.Errorf("alert %s although no partition is offline", a.Name)
 		}
 	}
+}
+
+func TestSinglePollToleratesOnlyWhatIsKnownToBeNew(t *testing.T) {
+	for name, c := range map[string]struct {
+		savedAt      time.Time
+		isSinglePoll bool
+		want         cluster.Verdict
+	}{
+		"a running evenkeel":  {want: cluster.Healthy},
+		"no state file":       {isSinglePoll: true, want: cluster.Warning},
+		"a recent state file": {clustertest.T0.Add(-time.Minute), true, cluster.Healthy},
+		"an old state file":   {clustertest.T0.Add(-time.Hour), true, cluster.Warning},
+	} {
+		lagging := clustertest.Part(0, []int32{0, 1}, 0, []int32{0})
+		imbalanced := clustertest.Part(0, []int32{0, 1}, 1, []int32{0, 1})
+		for _, p := range []cluster.Partition{lagging, imbalanced} {
+			s := clustertest.NewSnapshot(0, clustertest.Partitions(p), clustertest.Brokers("up up")...)
+			s.IsSinglePoll = c.isSinglePoll
+			w := problemstest.NewWatched()
+			w.Problems.Restore(lifecycle.Saved{At: c.savedAt}, s.Finished)
+			w.Poll(s)
+			if len(s.Problems) != 1 || s.Verdict() != c.want {
+				t.Errorf("%s: got %s with %v, want %s", name, s.Verdict(), s.Problems, c.want)
+			}
+		}
+	}
+}
+
+// A group that stalls because a broker is down is an effect. If it stalled before, it is not.
+func TestGroupProblemAsEffect(t *testing.T) {
+	snapshot := func(b cluster.Broker) *cluster.Snapshot {
+		s := clustertest.NewSnapshot(0, clustertest.Partitions(clustertest.Part(0, []int32{0}, 0, []int32{0})), b, clustertest.Alive(1))
+		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{{
+			Name:    "g",
+			Members: 1,
+			Verdict: cluster.GroupVerdict{Status: cluster.StatusStalled},
+			Topics:  []cluster.GroupOffsets{{Topic: "t", Commits: []cluster.Commit{{}}}},
+		}}})
+		return s
+	}
+	down := cluster.Broker{ID: 0, RegistryRead: true, Probe: cluster.Probe{Status: cluster.BrokerRefused}}
+	s := snapshot(down)
+	clustertest.Equal(t, "stalled because of the broker", clustertest.Keys(problems.Fold(problemstest.Problems(s))), "broker 0")
+	clustertest.Equal(t, "effects", effectsOf(s, "broker 0"), "offline 1, groups 1")
+	ps := problems.Tracker{}
+	ps.Update(snapshot(clustertest.Alive(0)))
+	current, _, _ := ps.Update(snapshot(down))
+	clustertest.Equal(t, "stalled before", clustertest.Keys(problems.Fold(current)), "broker 0, group g")
 }

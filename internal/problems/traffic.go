@@ -6,6 +6,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
 // idlePeriod is how long all topics must be silent until that is worth a note.
@@ -13,13 +14,13 @@ const idlePeriod = 15 * time.Minute
 
 var checkProducers = advice.Do("check producers", "Check that the producers are running, and look in their logs for connection, authentication and ACL errors.")
 
-func (d *detector) checkSilentTopics() {
-	for name, t := range d.snapshot.Traffic.Topics {
-		if !t.IsCurrent || t.MaxSilence == 0 || d.snapshot.Finished.Sub(t.SilentSince) <= t.MaxSilence {
+func checkSilentTopics(d *detect.Detector) {
+	for name, t := range d.Snapshot.Traffic.Topics {
+		if !t.IsCurrent || t.MaxSilence == 0 || d.Snapshot.Finished.Sub(t.SilentSince) <= t.MaxSilence {
 			continue
 		}
 		allowPauses := advice.Do("raise silence", "If pauses of this length are normal, increase max_silence (currently %s).", cluster.Duration(t.MaxSilence))
-		p := finding{ObjectiveSeverity: t.Severity, Problem: cluster.Problem{
+		p := detect.Finding{ObjectiveSeverity: t.Severity, Problem: cluster.Problem{
 			Key: cluster.ProblemKey{Subject: name}, Since: t.SilentSince, OrEarlier: t.Rate == 0,
 			Text:   "Topic " + name + " is not receiving messages",
 			Reason: "no messages have arrived since evenkeel first saw the topic at " + cluster.InUTC(t.SilentSince),
@@ -31,20 +32,7 @@ func (d *detector) checkSilentTopics() {
 		if t.MirrorSource != "" {
 			explainHeartbeats(&p.Problem, name, t.MirrorSource)
 		}
-		d.addFinding(p)
-	}
-}
-
-// cached returns a function that formats each value only once.
-func cached[T comparable, R any](format func(T) R) func(T) R {
-	texts := map[T]R{}
-	return func(value T) R {
-		text, ok := texts[value]
-		if !ok {
-			text = format(value)
-			texts[value] = text
-		}
-		return text
+		d.AddFinding(p)
 	}
 }
 
@@ -59,12 +47,12 @@ func describeRate(perSecond float32) string {
 	}
 }
 
-func (d *detector) checkUnexpectedMessages() {
-	for name, t := range d.snapshot.Traffic.Topics {
+func checkUnexpectedMessages(d *detect.Detector) {
+	for name, t := range d.Snapshot.Traffic.Topics {
 		if !t.IsCurrent || t.Unexpected == 0 {
 			continue
 		}
-		d.addFinding(finding{ObjectiveSeverity: t.Severity, Problem: cluster.Problem{
+		d.AddFinding(detect.Finding{ObjectiveSeverity: t.Severity, Problem: cluster.Problem{
 			Key: cluster.ProblemKey{Subject: name}, Since: t.UnexpectedSince,
 			Text:    fmt.Sprintf("Topic %s received %s", name, cluster.Plural(int(t.Unexpected), "unexpected message", "unexpected messages")),
 			Steady:  cluster.SteadyTexts{Text: "Topic " + name + " received unexpected messages"},
@@ -76,16 +64,16 @@ func (d *detector) checkUnexpectedMessages() {
 	}
 }
 
-func (d *detector) seesTraffic(p *cluster.Problem) bool {
-	t := d.snapshot.Traffic.Topics[p.Key.Subject]
-	isDropped := cluster.ShowsDeletions(d.snapshot) && !t.HasObjective()
+func seesTraffic(d *detect.Detector, p *cluster.Problem) bool {
+	t := d.Snapshot.Traffic.Topics[p.Key.Subject]
+	isDropped := cluster.ShowsDeletions(d.Snapshot) && !t.HasObjective()
 	return t.IsCurrent || isDropped
 }
 
 // lastTraffic returns when an application last wrote to any topic, and whether all topics could be checked.
-func (d *detector) lastTraffic() (last time.Time, isCurrent bool) {
-	isCurrent = d.snapshot.Metadata.OK()
-	for _, t := range d.snapshot.Traffic.Topics {
+func lastTraffic(d *detect.Detector) (last time.Time, isCurrent bool) {
+	isCurrent = d.Snapshot.Metadata.OK()
+	for _, t := range d.Snapshot.Traffic.Topics {
 		if t.IsInternal {
 			continue
 		}
@@ -97,31 +85,31 @@ func (d *detector) lastTraffic() (last time.Time, isCurrent bool) {
 	return last, isCurrent
 }
 
-func (d *detector) checkIdle() {
-	last, isCurrent := d.lastTraffic()
-	if !isCurrent || last.IsZero() || d.snapshot.Finished.Sub(last) < idlePeriod {
+func checkIdle(d *detect.Detector) {
+	last, isCurrent := lastTraffic(d)
+	if !isCurrent || last.IsZero() || d.Snapshot.Finished.Sub(last) < idlePeriod {
 		return
 	}
-	p := d.add(cluster.Problem{
+	p := d.Add(cluster.Problem{
 		Severity: cluster.SeverityInfo, Since: last,
 		Text:   "No topic is receiving messages",
 		Reason: "the last message on a non-internal topic arrived at " + cluster.InUTC(last),
 		Advice: advice.Join(checkProducers, advice.Do("set silence", "To be alerted when a topic stops receiving messages, set max_silence in topics.objectives.")),
 	})
-	if d.snapshot.Traffic.IsShard {
+	if d.Snapshot.Traffic.IsShard {
 		p.Text = "No topic of this shard is receiving messages"
 	}
 }
 
-func (d *detector) seesIdle(*cluster.Problem) bool {
-	last, isCurrent := d.lastTraffic()
-	return isCurrent || d.snapshot.Finished.Sub(last) < idlePeriod
+func seesIdle(d *detect.Detector, _ *cluster.Problem) bool {
+	last, isCurrent := lastTraffic(d)
+	return isCurrent || d.Snapshot.Finished.Sub(last) < idlePeriod
 }
 
 // checkTopicObjectives adds the objectives that cannot take effect.
-func (d *detector) checkTopicObjectives() {
-	for _, pattern := range d.snapshot.Traffic.Unmatched {
-		d.add(cluster.Problem{
+func checkTopicObjectives(d *detect.Detector) {
+	for _, pattern := range d.Snapshot.Traffic.Unmatched {
+		d.Add(cluster.Problem{
 			Key: cluster.ProblemKey{Subject: pattern}, Visibility: true,
 			Text:   "The pattern " + cluster.Printable(pattern) + " in topics.objectives does not apply to any topic",
 			Reason: "either no topic matches, or the matching topics are excluded, hidden from evenkeel, or covered by an earlier objective",
@@ -129,13 +117,13 @@ func (d *detector) checkTopicObjectives() {
 		})
 	}
 	unknown := 0
-	for _, t := range d.snapshot.Traffic.Topics {
-		if d.snapshot.IsSinglePoll && t.HasObjective() && !t.IsImplied && !t.WasWatched {
+	for _, t := range d.Snapshot.Traffic.Topics {
+		if d.Snapshot.IsSinglePoll && t.HasObjective() && !t.IsImplied && !t.WasWatched {
 			unknown++
 		}
 	}
 	if unknown > 0 {
-		d.add(cluster.Problem{
+		d.Add(cluster.Problem{
 			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "A single poll cannot tell whether " + cluster.Plural(unknown, "topic meets its objective", "topics meet their objectives"),
 			Advice: advice.Do("use state file", "Run this check with the --url of a running evenkeel instance."),

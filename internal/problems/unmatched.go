@@ -6,6 +6,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
 // listSetting is a list in the configuration whose entries should each match something in the cluster. An entry that
@@ -63,17 +64,17 @@ func (l listSetting) unmatched(s *cluster.Snapshot) ([]string, bool) {
 	return nil, false
 }
 
-func (l listSetting) check(d *detector) {
-	entries, ok := l.unmatched(d.snapshot)
+func (l listSetting) check(d *detect.Detector) {
+	entries, ok := l.unmatched(d.Snapshot)
 	if !ok {
 		return
 	}
 	// An entry may match a group that could not be read.
-	if l.ofGroups != nil && lacksGroups(d.snapshot) {
+	if l.ofGroups != nil && detect.LacksGroups(d.Snapshot) {
 		return
 	}
 	for _, entry := range slices.Compact(slices.Sorted(slices.Values(entries))) {
-		d.add(cluster.Problem{
+		d.Add(cluster.Problem{
 			Key:      cluster.ProblemKey{Subject: entry},
 			Severity: cluster.SeverityInfo,
 			Text:     fmt.Sprintf(l.text, cluster.Printable(entry)),
@@ -83,13 +84,7 @@ func (l listSetting) check(d *detector) {
 	}
 }
 
-func (l listSetting) sees(d *detector, p *cluster.Problem) bool {
-	entries, ok := l.unmatched(d.snapshot)
+func (l listSetting) sees(d *detect.Detector, p *cluster.Problem) bool {
+	entries, ok := l.unmatched(d.Snapshot)
 	return ok && !slices.Contains(entries, p.Key.Subject)
-}
-
-// lacksGroups reports whether the snapshot has only some of the groups.
-func lacksGroups(s *cluster.Snapshot) bool {
-	groups, _ := s.Groups.Get()
-	return groups.OldUnknown || slices.Contains(s.UnreadGroupPartitions(), true)
 }

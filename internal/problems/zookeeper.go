@@ -8,20 +8,14 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-)
-
-var (
-	removeZooKeeper = advice.Do("remove ZooKeeper", "If the migration is finalized, set kafka.brokers in evenkeel's configuration, and remove the zookeeper section. "+
-		"Otherwise, start ZooKeeper.")
-	// keepZooKeeperData follows the advice for an ensemble that may have no quorum.
-	keepZooKeeperData = advice.DataLoss("empty ZooKeeper", "Do NOT start a ZooKeeper server with an empty data directory unless the other servers have a quorum. "+
-		"Servers with no data can form their own quorum. If they do, the cluster's topic metadata will be lost.")
+	"github.com/evenkeel/evenkeel/internal/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/problems/explain"
 )
 
 // checkEnsemble checks ZooKeeper. A server that is down is only a warning if the ensemble
 // cannot lose another one.
-func (d *detector) checkEnsemble() {
-	e := d.snapshot.Ensemble
+func checkEnsemble(d *detect.Detector) {
+	e := d.Snapshot.Ensemble
 	if e == nil {
 		return
 	}
@@ -29,25 +23,25 @@ func (d *detector) checkEnsemble() {
 	quorum, known := e.HasQuorum()
 	switch {
 	case e.Retired():
-		d.add(cluster.Problem{
-			Rank: rankSource, Severity: cluster.SeverityInfo, Alert: alert.CollectorFailing.Name, Visibility: true,
+		d.Add(cluster.Problem{
+			Rank: detect.RankSource, Severity: cluster.SeverityInfo, Alert: alert.CollectorFailing.Name, Visibility: true,
 			Text:    "ZooKeeper is not available, but no broker is known to need it",
 			Effects: []cluster.Effect{{Text: "the elect, pause, resume and exclude commands fail if their lock is in ZooKeeper"}},
-			Advice:  advice.Join(removeZooKeeper, keepZooKeeperData),
+			Advice:  advice.Join(explain.RemoveZooKeeper, explain.KeepZooKeeperData),
 			Detail:  failed.errorText(),
 		})
 	case known && !quorum:
-		d.addQuorumLost(e, failed)
-	case !known && !d.snapshot.Registrations.OK(), !known && d.snapshot.Mode == cluster.ModeKRaft:
-		d.addEnsembleUnreachable(e, failed)
+		addQuorumLost(d, e, failed)
+	case !known && !d.Snapshot.Registrations.OK(), !known && d.Snapshot.Mode == cluster.ModeKRaft:
+		addEnsembleUnreachable(d, e, failed)
 	default:
-		d.checkVoters(e, failed)
+		checkVoters(d, e, failed)
 	}
 }
 
-func (d *detector) addQuorumLost(e *cluster.Ensemble, failed failedServers) {
+func addQuorumLost(d *detect.Detector, e *cluster.Ensemble, failed failedServers) {
 	p := cluster.Problem{
-		Rank:    rankQuorumLost,
+		Rank:    detect.RankQuorumLost,
 		Text:    "ZooKeeper has no quorum",
 		Reason:  "not serving: " + failed.String(),
 		Effects: []cluster.Effect{{Text: "Kafka cannot elect leaders or change topics, and brokers drop out when their sessions expire"}},
@@ -56,22 +50,22 @@ func (d *detector) addQuorumLost(e *cluster.Ensemble, failed failedServers) {
 	if e.CommitsNothing() {
 		p.Text = "ZooKeeper is not responding to clients"
 		p.Reason = "its servers report that they are serving, but the leader is not committing any transactions"
-		p.Advice = d.replaceLeader(e, failed)
+		p.Advice = replaceLeader(d, e, failed)
 	}
-	p.Advice = advice.Join(keepZooKeeperData, p.Advice)
-	d.explainMigration(&p)
-	d.add(p)
+	p.Advice = advice.Join(explain.KeepZooKeeperData, p.Advice)
+	explainMigration(d, &p)
+	d.Add(p)
 }
 
 // replaceLeader returns what to do about a leader that commits nothing. Stopping it only helps if the others are a majority.
-func (d *detector) replaceLeader(e *cluster.Ensemble, failed failedServers) advice.Advice {
-	leaders := d.servers(cluster.IsLeader).First
+func replaceLeader(d *detect.Detector, e *cluster.Ensemble, failed failedServers) advice.Advice {
+	leaders := servers(d, cluster.IsLeader).First
 	leader := "the ZooKeeper leader"
 	if len(leaders) > 0 {
 		leader += " (" + leaders[0] + ")"
 	}
 	var impact cluster.RestartImpact
-	cluster.AddServerImpact(d.snapshot, &impact, leaders, false)
+	cluster.AddServerImpact(d.Snapshot, &impact, leaders, false)
 	stop := advice.Do("restart leader", "Stop %s. Wait up to one minute for another server to become the leader, and then start the stopped server again.", leader)
 	switch voters, isKnown := e.Voters(); {
 	case e.HasMode(cluster.ModeStandalone), isKnown && voters < 3:
@@ -88,27 +82,27 @@ func (d *detector) replaceLeader(e *cluster.Ensemble, failed failedServers) advi
 
 // explainMigration says why a cluster with brokers in KRaft mode still needs ZooKeeper. Everything else about such a
 // cluster can be read and looks healthy, so this problem has to decide the verdict.
-func (d *detector) explainMigration(p *cluster.Problem) {
-	m := d.snapshot.Migration()
+func explainMigration(d *detect.Detector, p *cluster.Problem) {
+	m := d.Snapshot.Migration()
 	if m.Migrated == 0 {
 		return
 	}
 	remaining := cluster.Plural(m.Remaining, "broker has", "brokers have")
 	p.Effects = []cluster.Effect{{Text: remaining + " not migrated to KRaft and cannot receive leader or topic updates without ZooKeeper"}}
-	p.Advice.Add(keepAllBrokers)
+	p.Advice.Add(explain.KeepAllBrokers)
 	p.Visibility = false
 }
 
 // addEnsembleUnreachable adds that no server reports its state. If most of them run but reject evenkeel,
 // they may still serve other clients.
-func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServers) {
+func addEnsembleUnreachable(d *detect.Detector, e *cluster.Ensemble, failed failedServers) {
 	p := cluster.Problem{
 		Visibility: true,
 		Text:       "evenkeel cannot reach ZooKeeper",
 		Reason:     failed.String(),
 		Advice:     advice.Do("check ZooKeeper addresses", "Check that the ZooKeeper servers are running and that the addresses in evenkeel's configuration are correct."),
 	}
-	rejecting := d.servers(func(s *cluster.Server) bool {
+	rejecting := servers(d, func(s *cluster.Server) bool {
 		return s.Status == cluster.ServerTLSError && !cluster.IsSilent(s)
 	})
 	if rejecting.Count > len(e.Servers)/2 {
@@ -118,20 +112,20 @@ func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServ
 	} else {
 		p.Reason += "; either ZooKeeper has no quorum, or only evenkeel is cut off from it"
 		for _, s := range failed {
-			p.Advice.Add(s.advice)
+			p.Advice.Add(s.Advice)
 		}
-		if d.servers(func(s *cluster.Server) bool { return !cluster.IsLoopback(s.Name) }).Count == 0 {
-			p.Advice.Add(onlyLoopback("ensemble", "zookeeper.servers"))
+		if servers(d, func(s *cluster.Server) bool { return !cluster.IsLoopback(s.Name) }).Count == 0 {
+			p.Advice.Add(explain.OnlyLoopback("ensemble", "zookeeper.servers"))
 		}
-		p.Advice.Add(keepZooKeeperData)
-		d.explainMigration(&p)
+		p.Advice.Add(explain.KeepZooKeeperData)
+		explainMigration(d, &p)
 	}
 	p.Detail = failed.errorText()
-	d.add(p)
+	d.Add(p)
 }
 
-func (d *detector) checkLeaders() {
-	e := d.snapshot.Ensemble
+func checkLeaders(d *detect.Detector) {
+	e := d.Snapshot.Ensemble
 	if e == nil || e.Retired() {
 		return
 	}
@@ -139,7 +133,7 @@ func (d *detector) checkLeaders() {
 	if !known || n < 2 {
 		return
 	}
-	leaders := d.servers(cluster.IsLeader)
+	leaders := servers(d, cluster.IsLeader)
 	p := cluster.Problem{
 		Text:    fmt.Sprintf("ZooKeeper has %d leaders", n),
 		Reason:  "the configured servers belong to different ensembles",
@@ -152,7 +146,7 @@ func (d *detector) checkLeaders() {
 		),
 	}
 	// The servers of an ensemble have the epoch of their leader.
-	odd := d.servers(func(s *cluster.Server) bool {
+	odd := servers(d, func(s *cluster.Server) bool {
 		follows := func(f cluster.Server) bool { return f.Mode == cluster.ModeFollower && f.Epoch == s.Epoch }
 		isFollowed := s.Mode == cluster.ModeLeader && slices.ContainsFunc(e.Servers, follows)
 		return cluster.IsLeader(s) && !isFollowed
@@ -160,12 +154,12 @@ func (d *detector) checkLeaders() {
 	if odd.Count > 0 && odd.Count < leaders.Count {
 		p.Reason = "the configured followers belong to another ensemble than " + odd.Of("server")
 	}
-	d.add(p)
+	d.Add(p)
 }
 
 // servers returns the names of the matching ZooKeeper servers.
-func (d *detector) servers(matches func(*cluster.Server) bool) (all cluster.Names) {
-	if e := d.snapshot.Ensemble; e != nil {
+func servers(d *detect.Detector, matches func(*cluster.Server) bool) (all cluster.Names) {
+	if e := d.Snapshot.Ensemble; e != nil {
 		for i := range e.Servers {
 			if matches(&e.Servers[i]) {
 				all.Add(e.Servers[i].Name)
@@ -175,25 +169,25 @@ func (d *detector) servers(matches func(*cluster.Server) bool) (all cluster.Name
 	return all
 }
 
-func (d *detector) seesEnsemble(*cluster.Problem) bool {
-	return d.servers(func(s *cluster.Server) bool { return s.Status == cluster.ServerUnknown }).Count == 0
+func seesEnsemble(d *detect.Detector, _ *cluster.Problem) bool {
+	return servers(d, func(s *cluster.Server) bool { return s.Status == cluster.ServerUnknown }).Count == 0
 }
 
 // seesServers reports whether the servers that a problem names have answered.
-func (d *detector) seesServers(p *cluster.Problem) bool {
+func seesServers(d *detect.Detector, p *cluster.Problem) bool {
 	named := []string{p.Key.Subject}
 	for _, e := range p.Effects {
 		named = append(named, e.Names...)
 	}
-	silent := d.servers(func(s *cluster.Server) bool {
+	silent := servers(d, func(s *cluster.Server) bool {
 		hasAnswered := s.Status == cluster.ServerOK || s.Status == cluster.ServerNotServing
 		return slices.Contains(named, s.Name) && !hasAnswered
 	})
-	return silent.Count == 0 || d.snapshot.Ensemble.Retired()
+	return silent.Count == 0 || d.Snapshot.Ensemble.Retired()
 }
 
 // checkVoters checks whether the ensemble can lose another server.
-func (d *detector) checkVoters(e *cluster.Ensemble, failed failedServers) {
+func checkVoters(d *detect.Detector, e *cluster.Ensemble, failed failedServers) {
 	quorum, _ := e.HasQuorum()
 	serving, known := e.ServingVoters()
 	voters := e.ExpectedVoters()
@@ -206,7 +200,7 @@ func (d *detector) checkVoters(e *cluster.Ensemble, failed failedServers) {
 		return
 	}
 	p := cluster.Problem{
-		Rank: rankVoters, Alert: alert.ZooKeeperQuorumAtRisk.Name,
+		Rank: detect.RankVoters, Alert: alert.ZooKeeperQuorumAtRisk.Name,
 		Text:   fmt.Sprintf("Only %d of %d ZooKeeper servers are available", len(e.Servers)-len(failed), len(e.Servers)),
 		Reason: failed.String(),
 		Advice: failed.advice(),
@@ -217,10 +211,10 @@ func (d *detector) checkVoters(e *cluster.Ensemble, failed failedServers) {
 	}
 	if len(failed) == 1 {
 		p.Text = "ZooKeeper server " + failed[0].name + " is not available"
-		p.Reason = failed[0].reason
+		p.Reason = failed[0].Reason
 	}
 	if atRisk {
-		p.Advice = advice.Join(keepZooKeeperData, p.Advice)
+		p.Advice = advice.Join(explain.KeepZooKeeperData, p.Advice)
 		p.Effects = []cluster.Effect{{Text: "if another server fails, ZooKeeper will lose its quorum"}}
 		// Either the remaining servers have not noticed yet, or only evenkeel cannot reach the others.
 		if serving <= voters/2 {
@@ -229,15 +223,15 @@ func (d *detector) checkVoters(e *cluster.Ensemble, failed failedServers) {
 	} else {
 		p.Severity = cluster.SeverityInfo
 	}
-	d.add(p)
+	d.Add(p)
 }
 
-func (d *detector) checkHiddenModes() {
-	hidden := d.servers(func(s *cluster.Server) bool { return s.Status == cluster.ServerNotAllowed })
+func checkHiddenModes(d *detect.Detector) {
+	hidden := servers(d, func(s *cluster.Server) bool { return s.Status == cluster.ServerNotAllowed })
 	if hidden.Count == 0 {
 		return
 	}
-	d.add(cluster.Problem{
+	d.Add(cluster.Problem{
 		Severity: cluster.SeverityInfo, Visibility: true,
 		Text:    "The modes of ZooKeeper servers are hidden from evenkeel",
 		Effects: []cluster.Effect{hidden.Effect("%s not checked", cluster.Plural(hidden.Count, "server is", "servers are"))},
@@ -247,7 +241,7 @@ func (d *detector) checkHiddenModes() {
 
 // failedServer is a ZooKeeper server that does not respond as expected.
 type failedServer struct {
-	Explanation
+	explain.Explanation
 	name string
 	err  error
 	// isDown and lacksQuorum come before the advice, because all such servers share one step.
@@ -261,28 +255,28 @@ type failedServers []failedServer
 func failedServersOf(e *cluster.Ensemble) (failed failedServers) {
 	for i := range e.Servers {
 		s := &e.Servers[i]
-		f := failedServer{Explanation: explainError(string(s.Status), s.Err, "server"), name: s.Name, err: s.Err}
+		f := failedServer{Explanation: explain.Error(string(s.Status), s.Err, "server"), name: s.Name, err: s.Err}
 		switch {
 		case s.Mode.Serving() && e.CommitsNothing():
-			f.reason = "it is not responding to clients"
+			f.Reason = "it is not responding to clients"
 		case s.Mode == cluster.ModeReadOnly:
-			f.reason = explain(string(cluster.ModeReadOnly)).reason
+			f.Reason = explain.State(string(cluster.ModeReadOnly)).Reason
 			f.lacksQuorum = true
 		case s.Status == cluster.ServerNotServing:
 			f.lacksQuorum = true
 		case s.Status == cluster.ServerBadReply:
-			f.advice = advice.Do("check client port", "Check that the addresses in zookeeper.servers point to ZooKeeper's client port.")
+			f.Advice = advice.Do("check client port", "Check that the addresses in zookeeper.servers point to ZooKeeper's client port.")
 		case s.Status == cluster.ServerOK, s.Status == cluster.ServerUnknown, s.Status == cluster.ServerNotAllowed:
 			continue
 		case s.Status == cluster.ServerTLSError && !cluster.IsSilent(s):
 			// The Explanation has the advice.
 		case e.IsOutdated(s):
-			f.reason += ", but it does not seem to be a member of the ensemble"
-			f.advice = advice.Do("correct servers", "If server %s was replaced or removed, correct zookeeper.servers in evenkeel's configuration. "+
+			f.Reason += ", but it does not seem to be a member of the ensemble"
+			f.Advice = advice.Do("correct servers", "If server %s was replaced or removed, correct zookeeper.servers in evenkeel's configuration. "+
 				"Otherwise, check that evenkeel can reach the server.", s.Name)
 		case cluster.IsDropped(s.Err):
 			f.isDown = true
-			f.advice = advice.Do("check connection limit", "If a running server closes connections, check its limit of connections per host, "+
+			f.Advice = advice.Do("check connection limit", "If a running server closes connections, check its limit of connections per host, "+
 				"any proxy in front of it, and that zookeeper.tls matches its port.")
 		default:
 			f.isDown = true
@@ -296,7 +290,7 @@ func failedServersOf(e *cluster.Ensemble) (failed failedServers) {
 func (f failedServers) String() string {
 	texts := make([]string, 0, len(f))
 	for _, s := range f {
-		texts = append(texts, fmt.Sprintf("%s (%s)", s.name, s.reason))
+		texts = append(texts, fmt.Sprintf("%s (%s)", s.name, s.Reason))
 	}
 	return strings.Join(texts, ", ")
 }
@@ -322,7 +316,7 @@ func (f failedServers) advice() (all advice.Advice) {
 			check, waiting.Of("server")))
 	}
 	for _, s := range f {
-		all.Add(s.advice)
+		all.Add(s.Advice)
 	}
 	return all
 }

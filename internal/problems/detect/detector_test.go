@@ -1,0 +1,26 @@
+package detect
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+)
+
+func TestNewKindWithThresholdAlerts(t *testing.T) {
+	d := &Detector{Alerts: alert.Defaults(), kind: &Kind{Name: "new", Alerts: Alerts{alert.WritesSlow}}}
+	if p := d.Add(cluster.Problem{}); !slices.Equal(p.Conditions, []string{alert.WritesSlow.Name}) {
+		t.Errorf("got %v", p.Conditions)
+	}
+}
+
+func TestSteadyForecast(t *testing.T) {
+	for left, want := range map[time.Duration]string{-time.Second: "30 min", 30 * time.Minute: "2 h", 13 * time.Hour: "24 h", 50 * time.Hour: "3 days"} {
+		var p Finding
+		p.Forecast("Full", "soon", "Left", left)
+		clustertest.Equal(t, "forecast", p.Steady.Text, "Full within "+want)
+	}
+}

@@ -1,0 +1,67 @@
+package detect
+
+import (
+	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+)
+
+// NeedsNothing is for what evenkeel knows without the cluster, such as a past event.
+func NeedsNothing(*Detector, *cluster.Problem) bool { return true }
+
+// SeesRegistry is for problems that need the registrations of the brokers.
+func SeesRegistry(d *Detector, _ *cluster.Problem) bool { return d.Snapshot.Registrations.OK() }
+
+// SeesMetadata is for problems that need the list of topics.
+func SeesMetadata(d *Detector, _ *cluster.Problem) bool { return d.Snapshot.Metadata.OK() }
+
+// SeesPartitions is for problems that need leaders and ISRs.
+func SeesPartitions(d *Detector, _ *cluster.Problem) bool { return d.PartitionsKnown() }
+
+// SeesAssignment is for problems that need the replicas of all partitions.
+func SeesAssignment(d *Detector, _ *cluster.Problem) bool {
+	return d.Snapshot.Summary != nil && d.Snapshot.Summary.AssignmentKnown
+}
+
+// SeesAllPartitions reports whether a partition without a leader would be noticed.
+func (d *Detector) SeesAllPartitions() bool {
+	return d.PartitionsKnown() && d.Snapshot.Summary.Unreadable == 0 && !d.Snapshot.HiddenTopics
+}
+
+// ItsBroker applies a function to the broker of a problem. If the snapshot lacks the broker, it may have been removed.
+func ItsBroker(sees func(*Detector, *cluster.Broker) bool) func(*Detector, *cluster.Problem) bool {
+	return func(d *Detector, p *cluster.Problem) bool {
+		if b := d.Snapshot.Broker(BrokerID(p.Key.Subject)); b != nil {
+			return sees(d, b)
+		}
+		return d.SeesRemovals()
+	}
+}
+
+// SeesRemovals reports whether a broker that the snapshot lacks was removed.
+func (d *Detector) SeesRemovals() bool { return d.Snapshot.Registrations.OK() || d.IsRegistryDenied() }
+
+// IsRegistryDenied reports whether evenkeel's user may not confirm the brokers' metadata. A problem that can start
+// in this state must also be able to resolve in it.
+func (d *Detector) IsRegistryDenied() bool {
+	return kafka.IsUnauthorized(d.Snapshot.Registrations.Err())
+}
+
+func (d *Detector) SeesAnyBroker(*cluster.Problem) bool {
+	return slices.ContainsFunc(d.Snapshot.Brokers, func(b cluster.Broker) bool { return b.Probe.Answered() })
+}
+
+// IsKafkasFault reports whether clients get the same error. Polls leave such errors out while they are new. Shards
+// without alerts on the cluster report them as their own.
+func (d *Detector) IsKafkasFault(source cluster.Source, err error) bool {
+	isForClients := source == cluster.SourceGroups || source == cluster.SourceOffsets
+	// Clients do not ask a broker that only lists a group.
+	return isForClients && !kafka.HasNoGroup(err) && kafka.IsRetriable(err) && !d.OnlyGroups
+}
+
+// LacksGroups reports whether the snapshot has only some of the groups.
+func LacksGroups(s *cluster.Snapshot) bool {
+	groups, _ := s.Groups.Get()
+	return groups.OldUnknown || slices.Contains(s.UnreadGroupPartitions(), true)
+}

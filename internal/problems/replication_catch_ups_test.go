@@ -1,0 +1,288 @@
+package problems_test
+
+import (
+	"errors"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/replication"
+	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
+)
+
+// logSize returns the size of a replica in megabytes at some minute. A negative size is unknown.
+type logSize func(minute int64) int64
+
+// wholeLog takes five hours to copy at 100 MB a minute.
+const wholeLog = 30000
+
+func growing(from, perMinute int64) logSize {
+	return func(minute int64) int64 { return from + perMinute*minute }
+}
+
+func (f logSize) then(from int64, next logSize) logSize {
+	return func(minute int64) int64 {
+		if minute < from {
+			return f(minute)
+		}
+		return next(minute)
+	}
+}
+
+// catchUpScene has two partitions on brokers 1 to 4, which broker 1 leads. Broker 2 is out of sync in both.
+type catchUpScene struct {
+	// The leader has wholeLog by default, and the follower copies 100 MB a minute. Second is its other replica, if that differs.
+	leader, follower, second logSize
+	// Broker 3 is out of sync and copies nothing from minute otherFrom until otherUntil.
+	otherFrom, otherUntil int64
+	// joins is the minute at which the first replica of broker 2 joins the ISR.
+	joins int64
+	// stale is a broker whose log directories cannot be read.
+	stale  int32
+	minISR int
+	// other is the size of broker 2's replica of a second topic, and otherEnd is its log end offset. Both are optional.
+	other, otherEnd logSize
+	// isDown and isInSync say in which minutes broker 2 is not lagging.
+	isDown, isInSync func(minute int64) bool
+	// otherIsDown stops broker 3 while it is out of sync.
+	otherIsDown bool
+}
+
+func (c catchUpScene) snapshot(minute int64) *cluster.Snapshot {
+	all := []int32{1, 2, 3, 4}
+	isr := []int32{1, 3, 4}
+	brokers := []cluster.Broker{clustertest.Alive(1), clustertest.Alive(2), clustertest.Alive(3), clustertest.Alive(4)}
+	if c.isDown != nil && c.isDown(minute) {
+		brokers[1] = clustertest.Down(2)
+	}
+	if c.isInSync != nil && c.isInSync(minute) {
+		isr = all
+	}
+	if minute >= c.otherFrom && minute < c.otherUntil {
+		isr = []int32{1, 4}
+		if c.otherIsDown {
+			brokers[2] = clustertest.Down(3)
+		}
+	}
+	topic := clustertest.Topic("t", clustertest.Part(0, all, 1, isr), clustertest.Part(1, all, 1, isr))
+	if c.joins > 0 && minute >= c.joins {
+		topic.Partitions[0].ISR = all
+	}
+	metadata := clustertest.Metadata(clustertest.WithMinISR(topic, max(c.minISR, 1)))
+	if c.other != nil {
+		metadata.Topics = append(metadata.Topics, clustertest.WithMinISR(clustertest.Topic("u", clustertest.Part(0, all, 1, isr)), 1))
+	}
+	s := clustertest.NewSnapshot(time.Duration(minute)*time.Minute, metadata, brokers...)
+	// Each broker is read every two minutes, and the leader and the follower take turns.
+	setSizes(s.Broker(1), minute-(minute+1)%2, growing(wholeLog, 0), c.leader, c.leader)
+	setSizes(s.Broker(2), minute-minute%2, growing(0, 100), c.follower, c.second)
+	setSizes(s.Broker(3), minute, growing(wholeLog/2, 0), nil, nil)
+	if c.other != nil {
+		for id, megabytes := range map[int32]int64{1: 1000, 2: c.other(minute - minute%2)} {
+			dir := &s.Broker(id).LogDirs[0]
+			dir.Replicas = append(dir.Replicas, cluster.ReplicaSize{PartitionName: cluster.PartitionName{Topic: "u"}, Bytes: megabytes * 1e6})
+		}
+	}
+	if c.otherEnd != nil {
+		s.Replication.LogEnds = map[cluster.Replica]cluster.Offset{{Topic: "u", Broker: 2}: cluster.OffsetAt(c.otherEnd(minute))}
+	}
+	if c.stale > 0 {
+		fault := cluster.Fault{Target: cluster.BrokerTarget(c.stale), Err: errors.New("timeout")}
+		s.Outcomes[cluster.SourceLogDirs] = cluster.Outcome{Faults: []cluster.Fault{fault}}
+	}
+	return s
+}
+
+// setSizes sets the sizes of both replicas. One without a size of its own has the one before.
+func setSizes(b *cluster.Broker, minute int64, size logSize, own ...logSize) {
+	b.LogDirs = []cluster.LogDir{{}}
+	for partition := range own {
+		if own[partition] != nil {
+			size = own[partition]
+		}
+		if megabytes := size(minute); megabytes >= 0 {
+			name := cluster.PartitionName{Topic: "t", Partition: int32(partition)}
+			b.LogDirs[0].Replicas = append(b.LogDirs[0].Replicas, cluster.ReplicaSize{PartitionName: name, Bytes: megabytes * 1e6})
+		}
+	}
+}
+
+func TestCatchUpAlerts(t *testing.T) {
+	steady := growing(0, 100)
+	for name, c := range map[string]struct {
+		scene catchUpScene
+		// fires is the first minute in which KafkaUnderReplicated fires. The default copy is complete after 300 minutes,
+		// but stays outside the ISR.
+		fires int64
+	}{
+		"steady copy":                    {catchUpScene{}, 305},
+		"faster than a growing leader":   {catchUpScene{leader: growing(6000, 80)}, 301},
+		"first sizes of the old disk":    {catchUpScene{follower: growing(wholeLog, 0).then(2, steady)}, 305},
+		"one replica joins the ISR":      {catchUpScene{joins: 60}, 305},
+		"another broker lags briefly":    {catchUpScene{otherFrom: 60, otherUntil: 70}, 305},
+		"another broker keeps lagging":   {catchUpScene{otherFrom: 60, otherUntil: 999}, 75},
+		"another broker never copies":    {catchUpScene{otherUntil: 999}, 15},
+		"another broker is down":         {catchUpScene{otherUntil: 999, otherIsDown: true}, 305},
+		"old disk was half as full":      {catchUpScene{follower: growing(3000, 0).then(2, growing(1600, 100))}, 289},
+		"old disk is read for long":      {catchUpScene{follower: growing(wholeLog, 0).then(8, steady)}, 305},
+		"stale first size of the leader": {catchUpScene{leader: growing(wholeLog-3000, 0).then(1, growing(wholeLog, 0))}, 305},
+		"would take weeks":               {catchUpScene{follower: growing(0, 1)}, 15},
+		"would take just too long":       {catchUpScene{follower: growing(0, 82)}, 15},
+		"just in time":                   {catchUpScene{follower: growing(0, 85)}, 359},
+		"slows down near the end":        {catchUpScene{follower: growing(0, 450).then(60, growing(26940, 1))}, 80},
+		"two topics advance":             {catchUpScene{other: growing(100, 3)}, 305},
+		"one topic never advances":       {catchUpScene{other: growing(5, 0)}, 15},
+		"one topic stops":                {catchUpScene{other: growing(0, 5).then(56, growing(280, 0))}, 61},
+		"one topic is being compacted":   {catchUpScene{other: growing(5, 0), otherEnd: growing(0, 1)}, 305},
+		"a log end is known at times":    {catchUpScene{other: growing(5, 0), otherEnd: func(minute int64) int64 { return minute%2*9 - 1 }}, 15},
+		"copies nothing":                 {catchUpScene{follower: growing(5, 0)}, 15},
+		"stalls early":                   {catchUpScene{follower: steady.then(6, growing(600, 0))}, 15},
+		"stalls late":                    {catchUpScene{follower: steady.then(60, growing(6000, 0))}, 65},
+		"stuck replica beside a copy":    {catchUpScene{follower: growing(0, 500), second: growing(5, 0), joins: 60}, 65},
+		"slower than the leader":         {catchUpScene{leader: growing(wholeLog, 120)}, 15},
+		"as fast as the leader":          {catchUpScene{leader: growing(wholeLog, 100)}, 15},
+		"retention shrinks the leader":   {catchUpScene{leader: growing(wholeLog, -100), follower: growing(5, 0)}, 15},
+		"unknown size of the leader":     {catchUpScene{leader: growing(-1, 0)}, 15},
+		"unknown size of one replica":    {catchUpScene{second: growing(-1, 0)}, 15},
+		"sizes become unknown":           {catchUpScene{follower: steady.then(61, growing(-1, 0))}, 65},
+		"stale sizes of the leader":      {catchUpScene{stale: 1}, 15},
+		"starts over every half an hour": {catchUpScene{follower: func(minute int64) int64 { return steady(minute % 30) }}, 33},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := problemstest.NewWatched()
+			for minute := int64(0); minute <= c.fires; minute++ {
+				s := c.scene.snapshot(minute)
+				if minute%7 == 6 {
+					w.Restart(t, s.Finished)
+				}
+				w.Poll(s)
+				isDue := minute == c.fires
+				p := s.Problem(cluster.KeyReplicasLag)
+				// Nothing shows the first poll how old the problem is.
+				isShownRight := minute == 0 || (p.Severity != cluster.SeverityInfo) == isDue
+				if problemstest.IsFiring(s, alert.UnderReplicated) != isDue || !isShownRight {
+					t.Fatalf("minute %d: severity %v, alerts %v", minute, p.Severity, p.Alerts)
+				}
+			}
+		})
+	}
+}
+
+func TestCatchUpOverTime(t *testing.T) {
+	until := func(end int64) func(int64) bool { return func(minute int64) bool { return minute < end } }
+	fromScratch := func(minute int64) int64 { return minute % 36 * 500 }
+	isEvicted := func(minute int64) bool { return minute%36 == 35 }
+	for name, c := range map[string]struct {
+		scene catchUpScene
+		end   int64
+		// changes are the minutes in which KafkaUnderReplicated fires and resolves.
+		changes []int64
+	}{
+		"evicted every 36 minutes": {catchUpScene{follower: fromScratch, isDown: isEvicted}, 358, []int64{339}},
+		"starts over unnoticed":    {catchUpScene{follower: fromScratch}, 120, []int64{39}},
+		"in sync every 36 minutes": {catchUpScene{follower: fromScratch, isInSync: isEvicted}, 430, nil},
+		"down for half an hour":    {catchUpScene{follower: growing(-3000, 100), isDown: until(30)}, 120, nil},
+		"down for 90 minutes":      {catchUpScene{follower: growing(-9000, 100), isDown: until(90)}, 120, []int64{105}},
+		"the throttle is raised":   {catchUpScene{follower: growing(0, 10).then(120, growing(-34800, 300))}, 200, []int64{15, 128}},
+		"a topic stays stuck":      {catchUpScene{follower: growing(0, 300), other: growing(5, 0)}, 60, []int64{15}},
+		"hovers around six hours":  {catchUpScene{follower: func(minute int64) int64 { return 83*minute + minute/40%2*100 }}, 200, []int64{15}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := problemstest.NewWatched()
+			var changes []int64
+			for minute := range c.end {
+				s := c.scene.snapshot(minute)
+				if minute%7 == 6 {
+					w.Restart(t, s.Finished)
+				}
+				w.Poll(s)
+				wasFiring := len(changes)%2 == 1
+				if problemstest.IsFiring(s, alert.UnderReplicated) != wasFiring {
+					changes = append(changes, minute)
+				}
+			}
+			if !slices.Equal(changes, c.changes) {
+				t.Errorf("the alert changes in minutes %v, want %v", changes, c.changes)
+			}
+		})
+	}
+}
+
+// The state of 0.6.0 has no LastInSync, no recent rate and no topics. The upgrade happens 100 minutes into a copy.
+func TestCatchUpFromEarlierRelease(t *testing.T) {
+	for name, c := range map[string]struct {
+		perMinute int64
+		stale     int32
+		fires     bool
+	}{
+		"on course":           {100, 0, false},
+		"sizes are not known": {100, 1, false},
+		"takes seven hours":   {72, 0, true},
+	} {
+		at := clustertest.T0.Add(100 * time.Minute)
+		copied := 2 * 100 * c.perMinute * 1e6
+		old := cluster.CatchUp{
+			Since: clustertest.T0, Measured: clustertest.T0, Progressed: at,
+			FirstGap: 2 * wholeLog * 1e6, Gap: 2*wholeLog*1e6 - copied, Replicas: 2, Bytes: copied,
+		}
+		var replicas replication.Tracker
+		replicas.Restore(cluster.SavedHistory{At: at, CatchUps: map[int32]cluster.CatchUp{2: old}}, nil, at)
+		s := catchUpScene{follower: growing(0, c.perMinute), stale: c.stale}.snapshot(101)
+		replicas.Update(s, replication.Changes{})
+		problemstest.Problems(s)
+		clustertest.Equal(t, name, problemstest.IsFiring(s, alert.UnderReplicated), c.fires)
+	}
+}
+
+func (c catchUpScene) playUntil(end int64) (w problemstest.Watched) {
+	w = problemstest.NewWatched()
+	for minute := range end + 1 {
+		w.Poll(c.snapshot(minute))
+	}
+	return w
+}
+
+func TestCatchUpEstimate(t *testing.T) {
+	p := catchUpScene{}.playUntil(100).Last.Problem(cluster.KeyReplicasLag)
+	clustertest.WantText(t, p.Reason, "40 GB of 60 GB", cluster.InUTC(clustertest.T0.Add(300*time.Minute)))
+}
+
+func TestCatchUpRejectsWrites(t *testing.T) {
+	s := catchUpScene{minISR: 4}.playUntil(20).Last
+	clustertest.Equal(t, "KafkaUnderMinISR fires", problemstest.IsFiring(s, alert.UnderMinISR), true)
+	clustertest.Equal(t, "KafkaUnderReplicated has a state", len(s.Problem(cluster.KeyReplicasLag).Alerts), 2)
+	clustertest.Equal(t, "verdict", s.Verdict(), cluster.Critical)
+}
+
+// TestCatchUpKeepsObjections has a leader that has lost two followers, which are both catching up.
+func TestCatchUpKeepsObjections(t *testing.T) {
+	objections := func(perMinute int64, want cluster.Severity) []cluster.Objection {
+		w := problemstest.NewWatched()
+		for minute := range int64(20) {
+			all := []int32{1, 2, 3}
+			topic := clustertest.Topic("t", clustertest.Part(0, all, 1, []int32{1}))
+			brokers := []cluster.Broker{clustertest.Alive(1), clustertest.Alive(2), clustertest.Alive(3)}
+			s := clustertest.NewSnapshot(time.Duration(minute)*time.Minute, clustertest.Metadata(clustertest.WithMinISR(topic, 1)), brokers...)
+			setSizes(s.Broker(1), minute, growing(wholeLog, 0), nil)
+			setSizes(s.Broker(2), minute, growing(0, perMinute), nil)
+			setSizes(s.Broker(3), minute, growing(0, perMinute), nil)
+			w.Poll(s)
+		}
+		clustertest.Equal(t, "severity", w.Last.Problem(cluster.KeyReplicasLag).Severity, want)
+		return cluster.Objections(w.Last)
+	}
+	stuck := objections(0, cluster.SeverityWarning)
+	copying := objections(100, cluster.SeverityInfo)
+	if len(stuck) == 0 || !slices.Equal(copying, stuck) {
+		t.Errorf("objections while copying: %v, while stuck: %v", copying, stuck)
+	}
+}
+
+// A gap that only seems to shrink must not interrupt the alert's condition, or short occurrences would not add up.
+func TestCatchUpIgnoresReadingOrder(t *testing.T) {
+	s := catchUpScene{leader: growing(wholeLog, 100).then(1, growing(wholeLog-100, 100))}.playUntil(4).Last
+	clustertest.Equal(t, "pending alerts", len(s.Problem(cluster.KeyReplicasLag).Alerts), 1)
+}
