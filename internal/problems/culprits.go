@@ -55,30 +55,3 @@ func unprobedBrokers(d *detect.Detector, _ *cluster.Problem) []lifecycle.Observa
 	}
 	return d.NodeCulprits(d.Snapshot.Probing.Unprobed)
 }
-
-func missingVoters(d *detect.Detector, _ *cluster.Problem) (all []lifecycle.Observation) {
-	q, ok := d.Snapshot.Quorum.Get()
-	if !ok {
-		return nil
-	}
-	for _, v := range cluster.LateVoters(q) {
-		all = append(all, d.NodeCulprit(cluster.NodeName(v.ID)))
-	}
-	return all
-}
-
-// missingServers returns no server for a loss of the quorum, which no restart should cause.
-func missingServers(d *detect.Detector, p *cluster.Problem) (all []lifecycle.Observation) {
-	if p.Alert != alert.ZooKeeperQuorumAtRisk.Name || d.Snapshot.Ensemble == nil {
-		return nil
-	}
-	e := d.Snapshot.Ensemble
-	for _, server := range failedServersOf(e) {
-		all = append(all, d.NodeCulprit(server.name))
-	}
-	// A server that is not configured may be missing, too.
-	if serving, known := e.ServingVoters(); known && serving+len(all) < e.ExpectedVoters() {
-		all = append(all, lifecycle.Observation{Culprit: detect.ProblemCulprit(p)})
-	}
-	return all
-}

@@ -37,13 +37,6 @@ func isLostVoter(d *detect.Detector, p, cause *detect.Finding) bool {
 	return lacksVoters && slices.Contains(d.Snapshot.LastVoters, p.Brokers[0]) && isPartOfOutage(d, p, cause)
 }
 
-// votersAreBrokers reports whether each missing controller is a broker with an alert of its own.
-func votersAreBrokers(d *detect.Detector, _, cause *detect.Finding) bool {
-	q, _ := d.Snapshot.Quorum.Get()
-	missing := slices.DeleteFunc(slices.Clone(q.Voters), q.Follows)
-	return len(missing) > 0 && cause.Key == cluster.BrokerKey(missing[0].ID) && len(slices.DeleteFunc(missing, func(voter cluster.QuorumReplica) bool { return hasBrokerAlert(d, voter) })) == 0
-}
-
 // isOutOfService only applies to partitions, because no other problem says that groups cannot commit.
 func isOutOfService(_ *detect.Detector, p, cause *detect.Finding) bool {
 	stopsClients := cause.Key.Kind != cluster.KindDisk && cause.Rank <= detect.RankPartitions

@@ -6,20 +6,17 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/problems/quorum"
 )
 
 func seesGroups(d *detect.Detector, _ *cluster.Problem) bool     { return d.Snapshot.Groups.OK() }
 func seesComponents(d *detect.Detector, _ *cluster.Problem) bool { return d.Snapshot.Components != nil }
 
-func seesEpoch(d *detect.Detector, _ *cluster.Problem) bool {
-	return d.Snapshot.Metadata.OK() && !d.Snapshot.EpochUnchecked
-}
-
 // kinds are checked and inhibited in this order, so a check can use the problems above it.
 var kinds = slices.Concat(
-	kinds,
+	quorum.Kinds,
 	LivenessKinds,
-	voterKinds,
+	quorum.VoterKinds,
 	kinds,
 	healthKinds,
 	kinds,

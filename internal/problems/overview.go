@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems/quorum"
 )
 
 // Overview returns the size of the cluster in a line, for example "Kafka 3.9, 3 brokers, 29
@@ -47,7 +48,7 @@ func Overview(s *cluster.Snapshot) string {
 	case e.HasMode(cluster.ModeShared):
 		parts = append(parts, "ZooKeeper servers behind one address")
 	default:
-		parts = append(parts, fmt.Sprintf("ZooKeeper %d of %d", len(e.Servers)-countFailedServers(e), len(e.Servers)))
+		parts = append(parts, fmt.Sprintf("ZooKeeper %d of %d", len(e.Servers)-quorum.CountFailedServers(e), len(e.Servers)))
 	}
 	return strings.Join(parts, ", ")
 }

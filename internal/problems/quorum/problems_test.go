@@ -1,4 +1,4 @@
-package problems_test
+package quorum_test
 
 import (
 	"fmt"

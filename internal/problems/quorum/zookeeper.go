@@ -1,4 +1,4 @@
-package problems
+package quorum
 
 import (
 	"fmt"
@@ -331,5 +331,5 @@ func (f failedServers) errorText() string {
 	return strings.Join(texts, "; ")
 }
 
-// countFailedServers returns the number of ZooKeeper servers that are not serving.
-func countFailedServers(e *cluster.Ensemble) int { return len(failedServersOf(e)) }
+// CountFailedServers returns the number of ZooKeeper servers that are not serving.
+func CountFailedServers(e *cluster.Ensemble) int { return len(failedServersOf(e)) }
