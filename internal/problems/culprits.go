@@ -9,10 +9,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
-func downBrokers(d *detect.Detector, _ *cluster.Problem) []lifecycle.Observation {
-	return d.NodeCulprits(cluster.BrokerIDs(d.Snapshot, func(b *cluster.Broker) bool { return d.Impacts.DownTogether[b.ID] }))
-}
-
 // laggingBrokers returns the followers that are out of sync, or their leader if that has lost them. It also returns the
 // cluster as a whole if a restart does not explain the lag.
 func laggingBrokers(d *detect.Detector, p *cluster.Problem) []lifecycle.Observation {
@@ -43,15 +39,4 @@ func laggingBrokers(d *detect.Detector, p *cluster.Problem) []lifecycle.Observat
 
 func electableBrokers(d *detect.Detector, _ *cluster.Problem) []lifecycle.Observation {
 	return d.NodeCulprits(d.Snapshot.History.Electable)
-}
-
-func slowLeaders(d *detect.Detector, p *cluster.Problem) []lifecycle.Observation {
-	return d.NodeCulprits(p.SeenAt)
-}
-
-func unprobedBrokers(d *detect.Detector, _ *cluster.Problem) []lifecycle.Observation {
-	if d.Snapshot.Probing == nil {
-		return nil
-	}
-	return d.NodeCulprits(d.Snapshot.Probing.Unprobed)
 }

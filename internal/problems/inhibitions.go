@@ -8,39 +8,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
-// keepsBrokersDown is for a ZooKeeper that is known to have no quorum. No broker can start without it.
-func keepsBrokersDown(d *detect.Detector, p, cause *detect.Finding) bool {
-	return !cause.Visibility && detect.NeedsZooKeeper(d, p, cause)
-}
-
-// waitsForFollowers is for a new leader, which serves no offsets until its high watermark has caught up. In Kafka 3.7 and
-// later, that takes min.insync.replicas replicas.
-func waitsForFollowers(d *detect.Detector, p, _ *detect.Finding) bool {
-	return p.Key.Item == string(cluster.SourceOffsets) && d.Impacts.BlockedLeaders[p.Brokers[0]]
-}
-
 func isAtBroker(_ *detect.Detector, p, cause *detect.Finding) bool {
 	return p.Key.Item == cluster.BrokerTarget(cause.Brokers[0])
-}
-
-func isPartOfOutage(d *detect.Detector, p, cause *detect.Finding) bool {
-	if cause.Key == cluster.KeyBrokersDown {
-		// One alert is enough, but a broker that keeps failing is unreliable for longer than that alert lasts.
-		return !d.IsBuiltIn && d.Impacts.DownTogether[p.Brokers[0]]
-	}
-	return p.Alert == alert.BrokerUnreachable.Name && !p.Visibility
-}
-
-// isLostVoter reports whether a broker is one of the controllers whose silence has cost the quorum.
-func isLostVoter(d *detect.Detector, p, cause *detect.Finding) bool {
-	lacksVoters := cause.Key == cluster.KeyController && cluster.LacksVoters(d.Snapshot)
-	return lacksVoters && slices.Contains(d.Snapshot.LastVoters, p.Brokers[0]) && isPartOfOutage(d, p, cause)
-}
-
-// isOutOfService only applies to partitions, because no other problem says that groups cannot commit.
-func isOutOfService(_ *detect.Detector, p, cause *detect.Finding) bool {
-	stopsClients := cause.Key.Kind != cluster.KindDisk && cause.Rank <= detect.RankPartitions
-	return stopsClients && p.Key.Item == string(cluster.SourceOffsets) && slices.Contains(cause.Brokers, p.Brokers[0])
 }
 
 func rejectsWrites(d *detect.Detector, p, cause *detect.Finding) bool {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems/brokers"
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/problems/quorum"
 )
@@ -15,10 +16,10 @@ func seesComponents(d *detect.Detector, _ *cluster.Problem) bool { return d.Snap
 // kinds are checked and inhibited in this order, so a check can use the problems above it.
 var kinds = slices.Concat(
 	quorum.Kinds,
-	LivenessKinds,
+	brokers.LivenessKinds,
 	quorum.VoterKinds,
 	kinds,
-	healthKinds,
+	brokers.HealthKinds,
 	kinds,
 	kinds,
 	kinds,

@@ -55,21 +55,6 @@ func preventLoss(d *detect.Detector, topics []string) advice.Advice {
 		"If so, set it to false, unless the owners prefer a loss to downtime.", suspects.Of("topic"))
 }
 
-func checkRegistrations(d *detect.Detector, b *cluster.Broker) {
-	s := d.Snapshot
-	if f := detect.CountFlapping(s, b.ID, s.History.Registrations[b.ID], 0); d.Exceeds(alert.BrokerFlapping, float64(f.All)) {
-		p := cluster.Problem{
-			Key:     cluster.KindRegistrations.OfBroker(b.ID),
-			Text:    fmt.Sprintf("%s registered %d times within an hour", b.Name(), f.All),
-			Steady:  cluster.SteadyTexts{Text: b.Name() + " keeps registering again"},
-			Figures: []cluster.Figure{cluster.CountFigure("Registrations within an hour", f.All)},
-			Advice: advice.Join(advice.Do("check restarts", "Check whether broker %d keeps restarting, and search its log (server.log) for session timeouts.", b.ID),
-				advice.DataLoss("empty disk", "Do NOT wipe the broker's disk, which may hold the only copy of a partition.")),
-		}
-		d.AddFlapping(p, alert.BrokerFlapping, f)
-	}
-}
-
 func checkISRs(d *detect.Detector, b *cluster.Broker) {
 	s := d.Snapshot
 	f := detect.CountFlapping(s, b.ID, s.History.ISRSteps[b.ID], warmUp)
@@ -118,48 +103,4 @@ func flappingLinks(s *cluster.Snapshot, broker int32) (links []cluster.Link) {
 		}
 	}
 	return links
-}
-
-func responses(d *detect.Detector) map[int32]cluster.Responses {
-	if d.IsBuiltIn {
-		return cluster.BuiltInResponses(&d.Snapshot.History)
-	}
-	return d.Snapshot.History.Responses
-}
-
-// isSlow reports whether a broker is repeatedly slower than the others. If most brokers take turns at that, none is.
-func isSlow(d *detect.Detector, broker int32) bool {
-	all := responses(d)
-	if all[broker].Slow < cluster.SlowResponses {
-		return false
-	}
-	similar := 0
-	for _, other := range all {
-		if 2*other.Slow >= all[broker].Slow {
-			similar++
-		}
-	}
-	return 2*similar <= len(all)
-}
-
-func checkSlowBroker(d *detect.Detector, b *cluster.Broker) {
-	if !b.Probe.Answered() || !isSlow(d, b.ID) {
-		return
-	}
-	r := responses(d)[b.ID]
-	d.Add(cluster.Problem{
-		Key:  cluster.KindSlowBroker.OfBroker(b.ID),
-		Text: b.Name() + " is responding slowly",
-		Reason: fmt.Sprintf("it was slow in %s polls; its last slow response took %s ms, compared with %s ms for the other brokers",
-			cluster.Count(r.Slow), cluster.Count(int(r.Took.Milliseconds())), cluster.Count(max(int(r.Peers.Milliseconds()), 1))),
-		Steady:  cluster.SteadyTexts{Reason: "it was much slower than the other brokers in several polls"},
-		Figures: []cluster.Figure{cluster.TimeFigure("Last slow response", r.Took), cluster.TimeFigure("Response of the other brokers", r.Peers)},
-		Claims:  []cluster.Claim{{ID: cluster.ClaimSlow}},
-		Effects: []cluster.Effect{{Text: "requests to this broker are delayed, as are acks=all writes to partitions for which it is a follower"}},
-		Advice:  advice.Do("check slow broker", "Check the CPU, garbage collection, disks and request queue of broker %d. Also check the network for packet loss.", b.ID),
-	})
-}
-
-func seesResponse(_ *detect.Detector, b *cluster.Broker) bool {
-	return b.Probe.Answered() || b.IsDown()
 }

@@ -1,4 +1,4 @@
-package problems
+package brokers
 
 import (
 	"fmt"
@@ -11,6 +11,21 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
+
+func checkRegistrations(d *detect.Detector, b *cluster.Broker) {
+	s := d.Snapshot
+	if f := detect.CountFlapping(s, b.ID, s.History.Registrations[b.ID], 0); d.Exceeds(alert.BrokerFlapping, float64(f.All)) {
+		p := cluster.Problem{
+			Key:     cluster.KindRegistrations.OfBroker(b.ID),
+			Text:    fmt.Sprintf("%s registered %d times within an hour", b.Name(), f.All),
+			Steady:  cluster.SteadyTexts{Text: b.Name() + " keeps registering again"},
+			Figures: []cluster.Figure{cluster.CountFigure("Registrations within an hour", f.All)},
+			Advice: advice.Join(advice.Do("check restarts", "Check whether broker %d keeps restarting, and search its log (server.log) for session timeouts.", b.ID),
+				advice.DataLoss("empty disk", "Do NOT wipe the broker's disk, which may hold the only copy of a partition.")),
+		}
+		d.AddFlapping(p, alert.BrokerFlapping, f)
+	}
+}
 
 // checkEndlessRoll is the backstop for orderly restarts. It names the node that has reached the last round first.
 func checkEndlessRoll(d *detect.Detector) {

@@ -1,4 +1,4 @@
-package problems_test
+package brokers_test
 
 import (
 	"errors"
@@ -12,6 +12,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/problems/brokers"
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/security"
 	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
@@ -81,7 +82,7 @@ func TestSilenceOfDrainedBrokerIsTolerated(t *testing.T) {
 		s := clustertest.InRacks("--", clustertest.OnBrokers("t", 1, 1))
 		s.Broker(2).Drained = true
 		s.Broker(2).Probe.Status = status
-		clustertest.Equal(t, string(status), problemstest.DetectorOf(s, problems.LivenessKinds...).Find(cluster.BrokerKey(2)).Tolerated, want)
+		clustertest.Equal(t, string(status), problemstest.DetectorOf(s, brokers.LivenessKinds...).Find(cluster.BrokerKey(2)).Tolerated, want)
 	}
 }
 

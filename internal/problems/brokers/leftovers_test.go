@@ -1,4 +1,4 @@
-package problems_test
+package brokers_test
 
 import (
 	"slices"
