@@ -8,6 +8,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/problems/brokers"
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/problems/quorum"
+	"github.com/evenkeel/evenkeel/internal/problems/replication"
 )
 
 func seesGroups(d *detect.Detector, _ *cluster.Problem) bool     { return d.Snapshot.Groups.OK() }
@@ -18,7 +19,7 @@ var kinds = slices.Concat(
 	quorum.Kinds,
 	brokers.LivenessKinds,
 	quorum.VoterKinds,
-	kinds,
+	replication.Kinds,
 	brokers.HealthKinds,
 	kinds,
 	kinds,

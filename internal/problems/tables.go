@@ -6,34 +6,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
-// kinds are the problems of partitions that no failed broker explains.
-var kinds = detect.Table{
-	{
-		Name: cluster.KeyOffline.Kind, Rank: detect.RankPartitions,
-		Check: checkOffline, Sees: detect.SeesPartitions, Culprits: detect.WholeCluster,
-		Alerts:  detect.Alerts{alert.Offline},
-		Forbids: detect.ForbidsNothing,
-	},
-	{
-		Name: cluster.KeyReplicasLag.Kind, Rank: detect.RankPartitions,
-		Check: checkLaggingReplicas, Sees: detect.SeesPartitions, Culprits: laggingBrokers,
-		Alerts:  detect.Alerts{alert.UnderReplicated},
-		Forbids: &detect.Prohibition{Always: cluster.ForbidLeading, IfRecurring: cluster.ForbidLeading | cluster.ForbidReplicas, IsLag: true},
-	},
-	{
-		Name: cluster.KeyMinISR.Kind, Rank: detect.RankPartitions,
-		Check: checkMinISR, Sees: seesMinISR,
-		Alerts:  detect.Alerts{alert.UnderMinISR},
-		Forbids: detect.ForbidsNothing,
-	},
-	{
-		Name: cluster.KindISR, Subject: cluster.SubjectBroker, Rank: detect.RankUnstable,
-		Check: detect.EachBroker(checkISRs), Sees: detect.NeedsNothing,
-		Alerts:  detect.Alerts{alert.ISRFlapping},
-		Forbids: &detect.Prohibition{Always: cluster.ForbidLeading, StillServes: true, IsFlapping: true, IsLag: true},
-	},
-}
-
 // kinds are the problems with the distribution and the election of partition leaders.
 var kinds = detect.Table{
 	{

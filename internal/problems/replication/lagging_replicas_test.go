@@ -1,4 +1,4 @@
-package problems_test
+package replication_test
 
 import (
 	"io"
