@@ -7,6 +7,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems/brokers"
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/problems/leaders"
 	"github.com/evenkeel/evenkeel/internal/problems/quorum"
 	"github.com/evenkeel/evenkeel/internal/problems/replication"
 )
@@ -21,7 +22,7 @@ var kinds = slices.Concat(
 	quorum.VoterKinds,
 	replication.Kinds,
 	brokers.HealthKinds,
-	kinds,
+	leaders.Kinds,
 	kinds,
 	kinds,
 )

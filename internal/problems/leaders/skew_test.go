@@ -1,4 +1,4 @@
-package problems_test
+package leaders_test
 
 import (
 	"slices"
