@@ -8,7 +8,7 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/problems/groups"
 	"github.com/evenkeel/evenkeel/internal/simulation"
 )
 
@@ -29,7 +29,7 @@ func TestConsumerStopsWithoutZooKeeper(t *testing.T) {
 						s = pollLater(t.Context(), c, p)
 					}
 					stopped := s.Problem(cluster.GroupKey("search"))
-					clustertest.Equal(t, "alerts", problems.IsLateGroup(stopped) && len(stopped.ActiveAlerts()) > 0, true)
+					clustertest.Equal(t, "alerts", groups.IsLateGroup(stopped) && len(stopped.ActiveAlerts()) > 0, true)
 					clustertest.Equal(t, "status", cluster.JudgedGroup(s, "search").Verdict.Status, cluster.StatusStopped)
 					clustertest.Equal(t, "problem of a running group", s.Problem(cluster.GroupKey("running")), nil)
 					clustertest.Equal(t, "failed requests", hasFailedRequests(s), false)

@@ -13,7 +13,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/history"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	groupproblems "github.com/evenkeel/evenkeel/internal/problems/groups"
 )
 
 // groupRow is a group in a table.
@@ -237,8 +237,8 @@ func group(c *current, r *http.Request) (any, error) {
 	content.Problems = c.problemCards(cluster.SubjectGroup, name)
 	if cfg := c.watcher.Config.Groups; len(content.Problems) > 0 {
 		content.QuietYAML = config.SuggestQuiet(cfg, name)
-		if !problems.IsLagChanging(content.Details) {
-			content.MaxLagYAML = config.SuggestMaxLag(cfg, name, problems.SuggestedMaxLag(content.Details))
+		if !groupproblems.IsLagChanging(content.Details) {
+			content.MaxLagYAML = config.SuggestMaxLag(cfg, name, groupproblems.SuggestedMaxLag(content.Details))
 		}
 	}
 	slices.SortStableFunc(commits, func(a, b commitRow) int {

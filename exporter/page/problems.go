@@ -10,6 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems"
+	groupproblems "github.com/evenkeel/evenkeel/internal/problems/groups"
 )
 
 // problemCard is a problem with links. The paths are relative to the cluster's overview, which
@@ -84,7 +85,7 @@ func (c *current) Since(p cluster.Problem) string {
 		return ""
 	case !p.Observed:
 		return since + "; not checked in the last poll"
-	case problems.IsLateGroup(&p):
+	case groupproblems.IsLateGroup(&p):
 		// A duration would be mistaken for the group's lag.
 		return since
 	default:

@@ -6,6 +6,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/problems/groups"
 )
 
 // maxFoldedNames limits the groups that one problem names.
@@ -34,7 +35,7 @@ func Fold(all []cluster.Problem) (folded []cluster.Problem) {
 		}
 		if p.Outage != nil {
 			names[p.Outage] = append(names[p.Outage], cluster.Printable(p.Subject))
-			firstAlerts[p.Outage] = earlierAlert(firstAlerts[p.Outage], p.ExpectedAlert)
+			firstAlerts[p.Outage] = groups.EarlierAlert(firstAlerts[p.Outage], p.ExpectedAlert)
 		}
 		if len(names[p.Outage]) <= 1 {
 			folded = append(folded, p)
@@ -54,7 +55,7 @@ func Fold(all []cluster.Problem) (folded []cluster.Problem) {
 				p.Decision.Time = p.ExpectedAlert.Fires
 			}
 			p.Effects = []cluster.Effect{cluster.Listed(cluster.AffectedGroups, listed.Effect("messages are waiting for each of these groups"))}
-			cluster.SetAdvice(p, advice.Join(findCommonCause, advice.Do("check consumers", "Check that the consumers are running, and look for errors in their logs.")))
+			cluster.SetAdvice(p, advice.Join(groups.FindCommonCause, advice.Do("check consumers", "Check that the consumers are running, and look for errors in their logs.")))
 		}
 	}
 	return folded

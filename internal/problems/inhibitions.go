@@ -12,15 +12,6 @@ func isAtBroker(_ *detect.Detector, p, cause *detect.Finding) bool {
 	return p.Key.Item == cluster.BrokerTarget(cause.Brokers[0])
 }
 
-func rejectsWrites(d *detect.Detector, p, cause *detect.Finding) bool {
-	t := d.Metadata.Topic(p.Subject)
-	return cause.Key == cluster.KeyUnreachable || slices.ContainsFunc(t.Partitions, func(partition cluster.Partition) bool {
-		o, found := d.Impacts.Outages[cluster.NameOf(t, &partition)]
-		// A topic that has received messages during the outage has stopped for another reason.
-		return found && d.MayReplace(o.Alert.Name, p) && p.Since.Sub(o.Start) <= detect.OutageMargin
-	})
-}
-
 // needsQuorum reports whether a source cannot be read without ZooKeeper or a controller.
 func needsQuorum(_ *detect.Detector, p, cause *detect.Finding) bool {
 	source := cluster.Source(p.Key.Subject)

@@ -7,6 +7,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems/brokers"
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/problems/groups"
 	"github.com/evenkeel/evenkeel/internal/problems/leaders"
 	"github.com/evenkeel/evenkeel/internal/problems/quorum"
 	"github.com/evenkeel/evenkeel/internal/problems/replication"
@@ -23,7 +24,7 @@ var kinds = slices.Concat(
 	replication.Kinds,
 	brokers.HealthKinds,
 	leaders.Kinds,
-	kinds,
+	groups.Kinds,
 	kinds,
 )
 

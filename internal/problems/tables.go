@@ -6,66 +6,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
-// kinds are the problems of consumer groups and topics.
-var kinds = detect.Table{
-	{
-		Name: "deletions", Rank: detect.RankImbalance,
-		Check: checkDeletions, Sees: seesDeletions,
-		Forbids: detect.ForbidsNothing,
-	},
-	{
-		Name: cluster.KindGroup, Subject: cluster.SubjectGroup, Rank: detect.RankGroup,
-		Check: checkGroups, Sees: seesGroup,
-		Refine:  refineGroups,
-		Alerts:  detect.Alerts{alert.Lagging, alert.WillLoseMessages, alert.LostMessages, alert.MembersMissing},
-		Forbids: detect.ForbidsNothing,
-	},
-	{
-		Name: "silent", Subject: cluster.SubjectTopic, Rank: detect.RankGroup,
-		Check: checkSilentTopics, Sees: seesTraffic,
-		Alerts: detect.Alerts{alert.TopicSilent},
-		Inhibitions: []detect.Inhibition{
-			{By: detect.Alerts{alert.ClusterUnreachable, alert.UnderMinISR, alert.Offline, alert.NoController}, When: rejectsWrites, OnlyNew: true},
-		},
-		Forbids: detect.ForbidsNothing,
-	},
-	{
-		Name: "unexpected messages", Subject: cluster.SubjectTopic, Rank: detect.RankGroup,
-		Check: checkUnexpectedMessages, Sees: seesTraffic,
-		Alerts:  detect.Alerts{alert.UnexpectedMessages},
-		Forbids: detect.ForbidsNothing,
-	},
-	{
-		Name: "idle", Rank: detect.RankGroup,
-		Check: checkIdle, Sees: seesIdle,
-		Alerts:  detect.Alerts{alert.TopicSilent},
-		Forbids: detect.ForbidsNothing,
-	},
-	{
-		Name: "unwatched mirror", Subject: cluster.SubjectTopic,
-		Check: checkMirrors, Sees: detect.SeesMetadata,
-		Forbids: detect.ForbidsNothing,
-	},
-	{
-		Name:  "topic objective",
-		Check: checkTopicObjectives, Sees: detect.SeesMetadata,
-		Alerts:  detect.Alerts{alert.Degraded},
-		Forbids: detect.ForbidsNothing,
-	},
-	{
-		Name:  "group objective",
-		Check: groupObjectives.check, Sees: groupObjectives.sees,
-		Forbids: detect.ForbidsNothing,
-	},
-	{Name: "unmatched group owner", Check: groupOwners.check, Sees: groupOwners.sees, Forbids: detect.ForbidsNothing},
-	{Name: "unmatched topic owner", Check: topicOwners.check, Sees: topicOwners.sees, Forbids: detect.ForbidsNothing},
-	{
-		Name:  "unmatched topic config",
-		Check: topicConfigs.check, Sees: topicConfigs.sees,
-		Forbids: detect.ForbidsNothing,
-	},
-}
-
 // kinds are the problems that keep evenkeel from doing its job. The last one is the backstop for all subjects.
 var kinds = detect.Table{
 	{

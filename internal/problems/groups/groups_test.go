@@ -1,4 +1,4 @@
-package problems_test
+package groups_test
 
 import (
 	"slices"

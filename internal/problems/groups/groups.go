@@ -1,4 +1,4 @@
-package problems
+package groups
 
 import (
 	"fmt"
@@ -212,7 +212,7 @@ func groupProblem(d *detect.Detector, g *cluster.Group) (p detect.Finding, found
 		p.Severity = cluster.SeverityInfo
 		p.Since = stuckSince(g, s.Finished)
 		p.Text = fmt.Sprintf("Consumer group %s is not committing", name)
-		p.ExpectedAlert = earlierAlert(expectAlert(d, alert.Lagging, g.BehindAt), expectAlert(d, alert.WillLoseMessages, g.LossIsNearAt))
+		p.ExpectedAlert = EarlierAlert(expectAlert(d, alert.Lagging, g.BehindAt), expectAlert(d, alert.WillLoseMessages, g.LossIsNearAt))
 	case len(g.UncommittedTopics) > 0:
 		return detect.Finding{Problem: uncommittedProblem(g)}, true
 	default:

@@ -1,4 +1,4 @@
-package problems
+package groups
 
 import (
 	"github.com/evenkeel/evenkeel/internal/advice"

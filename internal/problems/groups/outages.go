@@ -1,4 +1,4 @@
-package problems
+package groups
 
 import (
 	"slices"
@@ -11,26 +11,6 @@ import (
 
 // stateInOutage is the state of a group whose problem is an effect of an outage.
 const stateInOutage = "in outage"
-
-func reason(o detect.Outage) string {
-	state := "is offline"
-	switch o.Alert {
-	case alert.UnderMinISR:
-		state = "has too few in-sync replicas"
-	case alert.NoController:
-		state = "has lost most of its replicas"
-	}
-	if o.Partition.Topic == cluster.OffsetsTopic {
-		return "it cannot commit offsets, because " + o.Partition.String() + " " + state
-	}
-	return "it reads " + o.Partition.String() + ", which " + state
-}
-
-// refineGroups relates the problems of groups to outages, and to each other.
-func refineGroups(d *detect.Detector) {
-	attributeToOutages(d)
-	relateStoppedGroups(d)
-}
 
 // attributeToOutages names the outage as the cause of the groups that began to fail during it. Only strict groups keep
 // their alerts. The alert delay of the others begins when the outage ends.
@@ -75,6 +55,20 @@ func explain(o detect.Outage, p *detect.Finding, g *cluster.Group, cause *detect
 		p.Conditions = nil
 		p.ExpectedAlert = nil
 	}
+}
+
+func reason(o detect.Outage) string {
+	state := "is offline"
+	switch o.Alert {
+	case alert.UnderMinISR:
+		state = "has too few in-sync replicas"
+	case alert.NoController:
+		state = "has lost most of its replicas"
+	}
+	if o.Partition.Topic == cluster.OffsetsTopic {
+		return "it cannot commit offsets, because " + o.Partition.String() + " " + state
+	}
+	return "it reads " + o.Partition.String() + ", which " + state
 }
 
 // alertingCause returns a problem that alerts for an outage, or nil.

@@ -1,4 +1,4 @@
-package problems
+package groups
 
 import (
 	"cmp"
@@ -20,8 +20,8 @@ const (
 	stoppedWithin = 2 * time.Minute
 )
 
-// findCommonCause is the first step for groups that have stopped together.
-var findCommonCause = advice.Do("find common cause", "First look for a common cause, such as a deployment, a failed host, invalid credentials or a database outage.")
+// FindCommonCause is the first step for groups that have stopped together.
+var FindCommonCause = advice.Do("find common cause", "First look for a common cause, such as a deployment, a failed host, invalid credentials or a database outage.")
 
 // stoppedGroup is a group that commits nothing, for a reason that evenkeel does not know.
 type stoppedGroup struct {
@@ -79,7 +79,7 @@ func relate(d *detect.Detector, groups []stoppedGroup) {
 		// A loss of messages is more urgent, and has its own advice.
 		if p.State == stateStuck || p.State == stateLate {
 			p.Outage = outage
-			p.Advice = advice.Join(findCommonCause, p.Advice)
+			p.Advice = advice.Join(FindCommonCause, p.Advice)
 		}
 	}
 }
@@ -119,8 +119,8 @@ func describeShared(d *detect.Detector, groups []stoppedGroup) string {
 	return ", and share " + strings.Join(shared, " and ")
 }
 
-// earlierAlert returns the alert that fires first. Either may be nil.
-func earlierAlert(a, b *cluster.ExpectedAlert) *cluster.ExpectedAlert {
+// EarlierAlert returns the alert that fires first. Either may be nil.
+func EarlierAlert(a, b *cluster.ExpectedAlert) *cluster.ExpectedAlert {
 	if a == nil || b == nil {
 		return cmp.Or(a, b)
 	}
