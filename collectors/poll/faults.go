@@ -9,7 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/panics"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/problems/self"
 )
 
 // brokerFault returns the fault of a broker. The target must not vary between polls, since it
@@ -30,7 +30,7 @@ func nodeFault(n kafka.Node, err error) cluster.Fault {
 func panicked(v any) error { return fmt.Errorf("%w: %v", panics.Err, v) }
 
 func dependsOn(source cluster.Source) error {
-	return fmt.Errorf("%w (%s)", cluster.ErrDepends, problems.SourceName(source))
+	return fmt.Errorf("%w (%s)", cluster.ErrDepends, self.SourceName(source))
 }
 
 // Retriable errors are part of normal transitions: a leader was just elected, a coordinator is

@@ -18,7 +18,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/metrics"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/problems/self"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/requests"
 )
@@ -93,7 +93,7 @@ func (w *Watcher) components(now time.Time) cluster.ComponentErrors {
 	if w.Components != nil {
 		errs = w.Components()
 	}
-	if failures := w.Failures(); now.Sub(failures.Last) < problems.PanicPeriod {
+	if failures := w.Failures(); now.Sub(failures.Last) < self.PanicPeriod {
 		errs[cluster.ComponentPolls] = failures.Err
 	}
 	if shortage := w.lastShortage.Load(); shortage != nil && now.Sub(shortage.at) < shortagePeriod {

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/problems/self"
 )
 
 // Limits of the history.
@@ -183,9 +183,9 @@ func failures(s *cluster.Snapshot) (failed []string) {
 	for _, source := range cluster.Sources {
 		switch o := s.Outcomes[source]; {
 		case o.Err != nil:
-			failed = append(failed, shorten(problems.SourceName(source)+": "+o.Err.Error()))
+			failed = append(failed, shorten(self.SourceName(source)+": "+o.Err.Error()))
 		case len(o.Faults) > 0:
-			text := problems.SourceName(source) + ": " + o.Faults[0].Target + ": " + o.Faults[0].Reason
+			text := self.SourceName(source) + ": " + o.Faults[0].Target + ": " + o.Faults[0].Reason
 			if len(o.Faults) > 1 {
 				text += " and more"
 			}

@@ -11,10 +11,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/problems/leaders"
 	"github.com/evenkeel/evenkeel/internal/problems/quorum"
 	"github.com/evenkeel/evenkeel/internal/problems/replication"
+	"github.com/evenkeel/evenkeel/internal/problems/self"
 )
-
-func seesGroups(d *detect.Detector, _ *cluster.Problem) bool     { return d.Snapshot.Groups.OK() }
-func seesComponents(d *detect.Detector, _ *cluster.Problem) bool { return d.Snapshot.Components != nil }
 
 // kinds are checked and inhibited in this order, so a check can use the problems above it.
 var kinds = slices.Concat(
@@ -25,7 +23,7 @@ var kinds = slices.Concat(
 	brokers.HealthKinds,
 	leaders.Kinds,
 	groups.Kinds,
-	kinds,
+	self.Kinds,
 )
 
 // namedSubjects have a page each, below a path, and a placeholder in runbooks.

@@ -1,4 +1,4 @@
-package problems_test
+package self_test
 
 import (
 	"errors"

@@ -1,13 +1,16 @@
-package problems
+// Package self checks evenkeel itself: what it cannot read, which permissions it lacks, and which components fail.
+package self
 
 import (
+	"slices"
+
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
 )
 
-// kinds are the problems that keep evenkeel from doing its job. The last one is the backstop for all subjects.
-var kinds = detect.Table{
+// Kinds are the problems that keep evenkeel from doing its job. The last one is the backstop for all subjects.
+var Kinds = detect.Table{
 	{
 		Name:  "denial",
 		Check: checkDenials, Sees: seesDenial,
@@ -84,4 +87,28 @@ var kinds = detect.Table{
 		},
 		Forbids: &detect.Prohibition{IfRecurring: detect.ForbidsHandover},
 	},
+}
+
+func seesGroups(d *detect.Detector, _ *cluster.Problem) bool     { return d.Snapshot.Groups.OK() }
+func seesComponents(d *detect.Detector, _ *cluster.Problem) bool { return d.Snapshot.Components != nil }
+
+func isAtBroker(_ *detect.Detector, p, cause *detect.Finding) bool {
+	return p.Key.Item == cluster.BrokerTarget(cause.Brokers[0])
+}
+
+// needsQuorum reports whether a source cannot be read without ZooKeeper or a controller.
+func needsQuorum(_ *detect.Detector, p, cause *detect.Finding) bool {
+	source := cluster.Source(p.Key.Subject)
+	if cause.Key == cluster.KeyController {
+		return source == cluster.SourceRegistry || source == cluster.SourcePartitions || source == cluster.SourceQuorum
+	}
+	return cause.Key == cluster.KeyEnsemble && source == cluster.SourceRegistry
+}
+
+// IsCritical reports whether the cause is critical by default. Effects that were kept from an earlier poll do not count.
+func isCritical(d *detect.Detector, _, cause *detect.Finding) bool {
+	return slices.ContainsFunc(cause.Conditions, func(name string) bool {
+		isCurrent := name == cause.Alert || d.Impacts.Of(cause.Key).IsCritical()
+		return isCurrent && alert.DefaultSeverity(name) == "critical"
+	})
 }
