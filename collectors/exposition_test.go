@@ -11,7 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/metrics"
-	"github.com/evenkeel/evenkeel/internal/metrics/metricstest"
+	"github.com/evenkeel/evenkeel/internal/testutil/metricstest"
 )
 
 // encodeAll returns the complete exposition of a snapshot.

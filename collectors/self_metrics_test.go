@@ -8,7 +8,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/metrics/metricstest"
+	"github.com/evenkeel/evenkeel/internal/testutil/metricstest"
 )
 
 func TestPermissions(t *testing.T) {

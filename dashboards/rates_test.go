@@ -17,7 +17,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	encoding "github.com/evenkeel/evenkeel/internal/metrics"
-	"github.com/evenkeel/evenkeel/internal/simulation"
+	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 
 // busyTopic is a simulated topic that has received 300 messages per second for a day, and an evenkeel that exports

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/report"
-	"github.com/evenkeel/evenkeel/internal/testhost"
+	"github.com/evenkeel/evenkeel/internal/testutil/testhost"
 )
 
 // kubectl logs its calls, and prints $ANSWERn for call n. It always exits with 0, as after the loss of the kubelet.

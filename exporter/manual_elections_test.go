@@ -20,7 +20,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
-	"github.com/evenkeel/evenkeel/internal/simulation"
+	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 
 // skewedCluster returns a cluster with traffic, in which broker 0 leads all partitions of a topic.

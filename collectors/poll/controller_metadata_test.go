@@ -16,7 +16,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
-	"github.com/evenkeel/evenkeel/internal/metrics/metricstest"
+	"github.com/evenkeel/evenkeel/internal/testutil/metricstest"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
-	"github.com/evenkeel/evenkeel/internal/metrics/metricstest"
+	"github.com/evenkeel/evenkeel/internal/testutil/metricstest"
 )
 
 // topicsOf returns metadata of n topics with one partition, each with its own setting.

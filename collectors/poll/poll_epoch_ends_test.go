@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/lag"
+	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
 func TestEpochEndsFail(t *testing.T) {

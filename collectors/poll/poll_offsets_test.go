@@ -11,7 +11,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
-	"github.com/evenkeel/evenkeel/internal/metrics/metricstest"
+	"github.com/evenkeel/evenkeel/internal/testutil/metricstest"
 )
 
 func TestOffsets(t *testing.T) {

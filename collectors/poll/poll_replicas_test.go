@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
-	"github.com/evenkeel/evenkeel/internal/metrics/metricstest"
+	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
+	"github.com/evenkeel/evenkeel/internal/testutil/metricstest"
 )
 
 // newStalledFake returns a cluster in which broker 1 does not fetch test-0 from broker 0.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/problems/groups"
-	"github.com/evenkeel/evenkeel/internal/simulation"
+	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
+	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 
 func TestConsumerStopsWithoutZooKeeper(t *testing.T) {

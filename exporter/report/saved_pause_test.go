@@ -7,8 +7,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/fakenet"
 	"github.com/evenkeel/evenkeel/internal/requests"
+	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
 )
 
 func TestCommandKnowsSavedPauseWithoutLock(t *testing.T) {

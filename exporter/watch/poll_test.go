@@ -14,7 +14,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/fakenet"
+	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
 )
 
 // TestPanicCostsOnePoll checks that the next poll continues with the problems that were saved.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
 // withElectable returns a cluster in which broker 2 is down. Broker 0 is the preferred leader of partitions 0 to 9, and

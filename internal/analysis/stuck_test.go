@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
 // withStuckReplicas has a broker 2 that copies nothing, and is out of sync in some of its two partitions.

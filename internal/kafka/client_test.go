@@ -11,7 +11,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/fakenet"
+	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 

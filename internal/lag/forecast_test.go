@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
 // Messages are written at a constant rate of 100 per interval from t0 on, and the group consumes

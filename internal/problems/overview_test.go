@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
 func TestOverview(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
 // TestLeaderWithoutFollowers has a broker 3 that has just restarted and leads nothing.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
 // TestStuckFollowers has a broker 2 that is out of sync at offset 100 in the first poll.

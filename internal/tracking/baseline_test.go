@@ -7,8 +7,8 @@ import (
 	"weak"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/replication"
+	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
 // pollOf returns a snapshot with one partition, whose first in-sync replica leads. Without any, its state is unknown.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
 // TestStalledReassignments has a poll every five minutes for each letter. A digit is the size of the new replica, ?

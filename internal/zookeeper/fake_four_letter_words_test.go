@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/evenkeel/evenkeel/internal/fakenet"
+	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
 )
 
 // wordServer is a fake server for four-letter words.

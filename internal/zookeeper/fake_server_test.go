@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/fakenet"
+	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
 )
 
 // fakeZooKeeper is a fake server with a tree in memory. Unlike a real one, it can hang, drop

@@ -20,7 +20,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/alerts"
 	evenkeelconfig "github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/testhost"
+	"github.com/evenkeel/evenkeel/internal/testutil/testhost"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 

@@ -20,7 +20,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/mounts"
-	"github.com/evenkeel/evenkeel/internal/testhost"
+	"github.com/evenkeel/evenkeel/internal/testutil/testhost"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 

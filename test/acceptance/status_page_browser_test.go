@@ -20,7 +20,7 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
-	"github.com/evenkeel/evenkeel/internal/testhost"
+	"github.com/evenkeel/evenkeel/internal/testutil/testhost"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 

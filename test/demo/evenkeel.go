@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"syscall"
 
-	"github.com/evenkeel/evenkeel/internal/testhost"
+	"github.com/evenkeel/evenkeel/internal/testutil/testhost"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 

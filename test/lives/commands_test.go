@@ -13,7 +13,7 @@ import (
 	commands "github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/fakenet"
+	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
 )
 
 // command is a command of evenkeel. It reports whether it would exit with 0.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/rebalance"
-	"github.com/evenkeel/evenkeel/internal/simulation"
+	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 
 const (

@@ -3,7 +3,7 @@ package lives
 import (
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/simulation"
+	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 
 // beginWithOldGroups takes effect before evenkeel first starts, wherever it is in a script.

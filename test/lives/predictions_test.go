@@ -11,7 +11,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/risks"
-	"github.com/evenkeel/evenkeel/internal/simulation"
+	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 
 // layout is a simulated cluster whose racks, replicas and minimum ISRs a seed has chosen.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/simulation"
+	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 
 // rollSteps restart the servers one after the other. Each step waits until the cluster is ready for the next server.

@@ -7,9 +7,9 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/problems/explain"
+	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
 func TestStepsForOneBroker(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/security"
+	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
 func TestStepsForStuckZooKeeperLeader(t *testing.T) {

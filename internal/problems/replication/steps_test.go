@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
 func TestUnknownStartMayBeRecent(t *testing.T) {
