@@ -8,7 +8,7 @@ import (
 	"embed"
 
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/project"
+	"github.com/evenkeel/evenkeel/internal/util/project"
 )
 
 //go:embed runbooks/*.md

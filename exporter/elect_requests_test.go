@@ -20,9 +20,9 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/encodings"
-	"github.com/evenkeel/evenkeel/internal/memory"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/util/encodings"
+	"github.com/evenkeel/evenkeel/internal/util/memory"
 )
 
 func TestElectRequestsAreLimited(t *testing.T) {

@@ -26,10 +26,10 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/encodings"
-	"github.com/evenkeel/evenkeel/internal/mounts"
-	"github.com/evenkeel/evenkeel/internal/timeouts"
 	"github.com/evenkeel/evenkeel/internal/tracking"
+	"github.com/evenkeel/evenkeel/internal/util/encodings"
+	"github.com/evenkeel/evenkeel/internal/util/mounts"
+	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
 
 func TestMain(m *testing.M) {

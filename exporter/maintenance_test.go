@@ -16,9 +16,9 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/nodes"
 	"github.com/evenkeel/evenkeel/internal/requests"
-	"github.com/evenkeel/evenkeel/internal/security"
 	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
 	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 // script runs the commands of a rolling restart for broker 1 of a simulated cluster, with a fake clock.

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/memory"
+	"github.com/evenkeel/evenkeel/internal/util/memory"
 )
 
 // Limits limits the resources that HTTP clients can use.

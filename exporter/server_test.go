@@ -25,8 +25,8 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/metrics"
-	"github.com/evenkeel/evenkeel/internal/security"
 	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 // waitTimeout limits how long a test waits for a condition.

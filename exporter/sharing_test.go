@@ -18,8 +18,8 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/requests"
-	"github.com/evenkeel/evenkeel/internal/security"
 	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 // sharing has two replicas behind one URL. They poll the simulation, and join a group on a coordinator in memory.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
-	"github.com/evenkeel/evenkeel/internal/security"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 // Only an active controller can answer ListPartitionReassignments, so that request confirms the metadata. A KRaft

@@ -8,8 +8,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
-	"github.com/evenkeel/evenkeel/internal/panics"
 	"github.com/evenkeel/evenkeel/internal/problems/self"
+	"github.com/evenkeel/evenkeel/internal/util/panics"
 )
 
 // brokerFault returns the fault of a broker. The target must not vary between polls, since it

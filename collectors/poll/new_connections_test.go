@@ -14,7 +14,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
-	"github.com/evenkeel/evenkeel/internal/security"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 func TestNewConnectionsAreSpread(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
-	"github.com/evenkeel/evenkeel/internal/timeouts"
 	"github.com/evenkeel/evenkeel/internal/tracking"
+	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
 
 // A broker can reach the controller and still serve outdated metadata. During a migration to KRaft, all brokers in

@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 
-	"github.com/evenkeel/evenkeel/internal/project"
+	"github.com/evenkeel/evenkeel/internal/util/project"
 )
 
 // runbooksVariable is the directory of the runbooks that descriptions link to. They are evenkeel's own if it knows its address.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/alerts/notify"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/security"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 // newSenders returns a sender for each Alertmanager. After a reload they send all alerts

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/encodings"
-	"github.com/evenkeel/evenkeel/internal/memory"
+	"github.com/evenkeel/evenkeel/internal/util/encodings"
+	"github.com/evenkeel/evenkeel/internal/util/memory"
 )
 
 // lazyMap describes its topics or groups on demand, so that only one of them has to be in memory.

@@ -15,7 +15,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/alerting"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/encodings"
+	"github.com/evenkeel/evenkeel/internal/util/encodings"
 )
 
 // maxDetailResponses limits concurrent responses with all details of a cluster. Each can be

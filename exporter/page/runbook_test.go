@@ -12,7 +12,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/project"
+	"github.com/evenkeel/evenkeel/internal/util/project"
 )
 
 func TestPlaceholders(t *testing.T) {

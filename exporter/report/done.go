@@ -14,7 +14,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/nodes"
 	"github.com/evenkeel/evenkeel/internal/requests"
-	"github.com/evenkeel/evenkeel/internal/timeouts"
+	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
 
 // doneRequest reports that the work on some nodes is done.

@@ -18,7 +18,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
-	"github.com/evenkeel/evenkeel/internal/timeouts"
+	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
 
 // Exit statuses of `evenkeel elect`.

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
-	"github.com/evenkeel/evenkeel/internal/encodings"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
-	"github.com/evenkeel/evenkeel/internal/timeouts"
+	"github.com/evenkeel/evenkeel/internal/util/encodings"
+	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
 
 const (

@@ -17,8 +17,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/security"
-	"github.com/evenkeel/evenkeel/internal/timeouts"
+	"github.com/evenkeel/evenkeel/internal/util/security"
+	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
 
 // maxResponse is the size of the largest response that a command reads.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/timeouts"
+	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
 
 // maxPartitionNames limits the partitions in the text report. JSON contains all.

@@ -16,10 +16,10 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/encodings"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/requests"
-	"github.com/evenkeel/evenkeel/internal/timeouts"
+	"github.com/evenkeel/evenkeel/internal/util/encodings"
+	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
 
 // Server is the side of a running instance. It answers the questions of commands from its snapshots.

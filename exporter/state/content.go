@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
-	"github.com/evenkeel/evenkeel/internal/encodings"
+	"github.com/evenkeel/evenkeel/internal/util/encodings"
 )
 
 // content is the state file.

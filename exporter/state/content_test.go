@@ -16,7 +16,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/lag"
-	"github.com/evenkeel/evenkeel/internal/memory"
+	"github.com/evenkeel/evenkeel/internal/util/memory"
 )
 
 var discard = slog.New(slog.DiscardHandler)

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"github.com/evenkeel/evenkeel/internal/memory"
+	"github.com/evenkeel/evenkeel/internal/util/memory"
 )
 
 var errTooLarge = errors.New("exceeds the size limit")

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/memory"
 	"github.com/evenkeel/evenkeel/internal/requests"
+	"github.com/evenkeel/evenkeel/internal/util/memory"
 )
 
 const serviceUser = 65532

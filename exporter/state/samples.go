@@ -10,7 +10,7 @@ import (
 	"io"
 	"io/fs"
 
-	"github.com/evenkeel/evenkeel/internal/memory"
+	"github.com/evenkeel/evenkeel/internal/util/memory"
 )
 
 // SamplesSuffix is appended to the path of the state file for the samples of alerting

@@ -15,9 +15,9 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
-	"github.com/evenkeel/evenkeel/internal/mounts"
-	"github.com/evenkeel/evenkeel/internal/timeouts"
 	"github.com/evenkeel/evenkeel/internal/tracking"
+	"github.com/evenkeel/evenkeel/internal/util/mounts"
+	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
 
 func TestMain(m *testing.M) {

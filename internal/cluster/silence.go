@@ -3,7 +3,7 @@ package cluster
 import (
 	"errors"
 
-	"github.com/evenkeel/evenkeel/internal/security"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 // What is found at the address of a dead server depends on the network. A running host refuses connections, a dead one

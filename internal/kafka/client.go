@@ -12,7 +12,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"github.com/evenkeel/evenkeel/internal/retry"
+	"github.com/evenkeel/evenkeel/internal/util/retry"
 )
 
 // Client sends requests to brokers. It keeps connections open between calls and is safe for

@@ -16,7 +16,7 @@ import (
 	"github.com/rcrowley/go-metrics"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/evenkeel/evenkeel/internal/memory"
+	"github.com/evenkeel/evenkeel/internal/util/memory"
 )
 
 // brokerConn is a connection to a broker. It is closed after any connection error and never

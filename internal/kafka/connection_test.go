@@ -23,9 +23,9 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/memory"
-	"github.com/evenkeel/evenkeel/internal/security"
 	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
+	"github.com/evenkeel/evenkeel/internal/util/memory"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 // serveConns starts a listener in memory that calls serve for each connection until the test ends. It

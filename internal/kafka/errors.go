@@ -12,8 +12,8 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/panics"
-	"github.com/evenkeel/evenkeel/internal/security"
+	"github.com/evenkeel/evenkeel/internal/util/panics"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 // ErrAbandoned is returned if a call did not return after its socket was closed, and by all

@@ -16,8 +16,8 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/panics"
-	"github.com/evenkeel/evenkeel/internal/security"
+	"github.com/evenkeel/evenkeel/internal/util/panics"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 func TestStatusAndReason(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/retry"
-	"github.com/evenkeel/evenkeel/internal/security"
+	"github.com/evenkeel/evenkeel/internal/util/retry"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 // logIn passes the connection to sarama, which logs in if a login is configured.

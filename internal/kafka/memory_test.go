@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/memory"
+	"github.com/evenkeel/evenkeel/internal/util/memory"
 )
 
 // Three brokers that send oversized responses at the same time must not exhaust the memory

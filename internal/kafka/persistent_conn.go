@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/panics"
-	"github.com/evenkeel/evenkeel/internal/retry"
+	"github.com/evenkeel/evenkeel/internal/util/panics"
+	"github.com/evenkeel/evenkeel/internal/util/retry"
 )
 
 // abandonAfter is how long a call may take to return after its socket was closed. That

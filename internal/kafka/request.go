@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/evenkeel/evenkeel/internal/security"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 // requestor sends requests to a broker, in the newest of some versions that the broker supports. It

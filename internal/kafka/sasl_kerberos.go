@@ -8,7 +8,7 @@ import (
 	promconfig "github.com/prometheus/common/config"
 
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/security"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 // kerberosLogin returns a Kerberos login. It reads the files first, so that a missing one is not taken for a rejected

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/timeouts"
+	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
 
 // throttle is until when a broker asked this client to wait because it has exceeded a quota. The broker

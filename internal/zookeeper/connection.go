@@ -16,8 +16,8 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"github.com/evenkeel/evenkeel/internal/memory"
-	"github.com/evenkeel/evenkeel/internal/security"
+	"github.com/evenkeel/evenkeel/internal/util/memory"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 // connectTimeout is the time to connect to a server and log in. A session takes a commit by the leader.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/panics"
+	"github.com/evenkeel/evenkeel/internal/util/panics"
 )
 
 // searchPause is the time between two searches while nothing changes. Each creates a session on every server, which is a write.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/panics"
+	"github.com/evenkeel/evenkeel/internal/util/panics"
 )
 
 const (

@@ -13,8 +13,8 @@ import (
 	"github.com/jcmturner/gokrb5/v8/types"
 
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/retry"
-	"github.com/evenkeel/evenkeel/internal/security"
+	"github.com/evenkeel/evenkeel/internal/util/retry"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 // kerberos prepares logins with SASL and the mechanism GSSAPI (RFC 4752).

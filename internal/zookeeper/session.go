@@ -14,9 +14,9 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"github.com/evenkeel/evenkeel/internal/panics"
-	"github.com/evenkeel/evenkeel/internal/retry"
-	"github.com/evenkeel/evenkeel/internal/timeouts"
+	"github.com/evenkeel/evenkeel/internal/util/panics"
+	"github.com/evenkeel/evenkeel/internal/util/retry"
+	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
 
 const (

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/security"
 	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 func srvrOf(mode string, received int) string {

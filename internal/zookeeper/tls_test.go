@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/security"
 	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 // newCertificate returns a self-signed certificate for real and fake servers, and a pool that contains it.

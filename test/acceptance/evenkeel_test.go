@@ -19,8 +19,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/mounts"
 	"github.com/evenkeel/evenkeel/internal/testutil/testhost"
+	"github.com/evenkeel/evenkeel/internal/util/mounts"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 

@@ -15,9 +15,9 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/evenkeel/evenkeel/internal/mounts"
-	"github.com/evenkeel/evenkeel/internal/security"
 	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
+	"github.com/evenkeel/evenkeel/internal/util/mounts"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 var (

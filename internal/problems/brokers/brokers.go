@@ -13,7 +13,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/problems/explain"
-	"github.com/evenkeel/evenkeel/internal/security"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 func checkReachable(d *detect.Detector) {

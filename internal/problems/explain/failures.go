@@ -10,7 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
-	"github.com/evenkeel/evenkeel/internal/security"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 // Explanation says why a server does not respond, and what to do.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
-	"github.com/evenkeel/evenkeel/internal/security"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
+	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
 func TestStepsForStuckZooKeeperLeader(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 func TestCopiesHaveTheAddress(t *testing.T) {
 	for _, name := range []string{"deploy/helm/evenkeel/Chart.yaml", "deploy/nfpm.yaml", "dashboards/evenkeel-cluster.json", "Dockerfile"} {
-		text, err := os.ReadFile("../../" + name)
+		text, err := os.ReadFile("../../../" + name)
 		if err != nil {
 			t.Fatal(err)
 		}
