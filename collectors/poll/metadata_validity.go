@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
 // Brokers serve their last metadata even without a controller. Leaders and ISRs are therefore

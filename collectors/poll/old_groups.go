@@ -6,7 +6,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/lag"
-	"github.com/evenkeel/evenkeel/internal/zookeeper"
+	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
 )
 
 // oldGroups are the groups of old consumers, which register in ZooKeeper.

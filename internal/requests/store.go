@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/kafka"
-	"github.com/evenkeel/evenkeel/internal/zookeeper"
+	"github.com/evenkeel/evenkeel/internal/read/kafka"
+	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
 )
 
 // VersionedData is data with a version, such as a znode. It is safe for concurrent use.

@@ -66,7 +66,7 @@ var uncausedClaims = map[cluster.ClaimID]string{
 	cluster.ClaimCopiesMetadata: "test/fieldcases/cases/node-copies-the-log-but-cannot-register.yaml",
 	// Simulated controllers keep their disks, and nobody changes their epoch.
 	cluster.ClaimNewDisk:    "internal/problems/quorum/problems_test.go",
-	cluster.ClaimStaleEpoch: "internal/zookeeper/controller_epoch_test.go",
+	cluster.ClaimStaleEpoch: "internal/read/zookeeper/controller_epoch_test.go",
 	// Simulated consumers commit the right offset, and do not register in ZooKeeper.
 	cluster.ClaimOf(cluster.CommitsOneShort):   "internal/lag/frameworks_test.go",
 	cluster.ClaimOf(cluster.UnownedPartitions): "internal/lag/symptoms_test.go",

@@ -8,8 +8,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
 // checkProbe adds the brokers that the probe should check and does not. One that accepts nothing is a problem itself.

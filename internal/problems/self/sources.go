@@ -10,9 +10,9 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/problems/explain"
+	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
 // checkLocal adds that evenkeel itself failed to query servers. That is no fault of theirs.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/zookeeper"
+	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
 )
 
 // ZooKeeperServers contains the addresses of the ZooKeeper voters.

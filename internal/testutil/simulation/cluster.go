@@ -11,7 +11,7 @@ import (
 	"weak"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
 // Releases contains what the brokers of each simulated release support.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
 // bridgeRelease is the release that has both modes.
