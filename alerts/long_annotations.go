@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/prometheus/model/rulefmt"
 
 	"github.com/evenkeel/evenkeel/internal/alert"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 )
 
 const diagnosisMetric = "kafka_problem_diagnosis_timestamp_seconds"

@@ -28,7 +28,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 	"github.com/evenkeel/evenkeel/internal/tracking"

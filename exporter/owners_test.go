@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/alert"
-	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
+	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/problems/self"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems/self"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/util/panics"
 )

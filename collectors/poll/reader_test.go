@@ -17,8 +17,8 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/alert"
-	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/problems/groups"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems/groups"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )

@@ -7,8 +7,8 @@ import (
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/problems"
-	"github.com/evenkeel/evenkeel/internal/risks"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
+	"github.com/evenkeel/evenkeel/internal/evaluate/risks"
 )
 
 // describeCurrent describes the published snapshot of a watcher without topics and groups.

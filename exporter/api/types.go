@@ -5,7 +5,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/risks"
+	"github.com/evenkeel/evenkeel/internal/evaluate/risks"
 )
 
 // Cluster describes the last snapshot of a cluster. Unknown values are omitted, never 0 or "".

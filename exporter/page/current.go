@@ -10,8 +10,8 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/problems"
-	"github.com/evenkeel/evenkeel/internal/risks"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
+	"github.com/evenkeel/evenkeel/internal/evaluate/risks"
 )
 
 // current is the state of a cluster that the views show. All of a view is from one snapshot.

@@ -12,8 +12,8 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	groupproblems "github.com/evenkeel/evenkeel/internal/evaluate/problems/groups"
 	"github.com/evenkeel/evenkeel/internal/history"
-	groupproblems "github.com/evenkeel/evenkeel/internal/problems/groups"
 )
 
 // groupRow is a group in a table.

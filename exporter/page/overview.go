@@ -9,8 +9,8 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/history"
-	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // Limits of the overview, which should fit on a screen.

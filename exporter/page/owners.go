@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 )
 
 // Owners returns the choices of the owner filter. They come from the configuration, because there may be no snapshot.

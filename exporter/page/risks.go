@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/risks"
+	"github.com/evenkeel/evenkeel/internal/evaluate/risks"
 )
 
 // maxRiskTopics limits the topics that the page lists for a kind of risk.

@@ -18,7 +18,7 @@ import (
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/util/project"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 )
 
 // topicRow is a topic in a table. Pointers are nil if the value is unknown.

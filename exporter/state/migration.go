@@ -9,7 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/tracking"

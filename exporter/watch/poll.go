@@ -13,11 +13,11 @@ import (
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/state"
-	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems/self"
 	"github.com/evenkeel/evenkeel/internal/metrics"
-	"github.com/evenkeel/evenkeel/internal/problems/self"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/requests"

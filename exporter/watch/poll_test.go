@@ -12,8 +12,8 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/exporter/state"
-	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
 	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
 )
 

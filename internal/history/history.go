@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/problems/self"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems/self"
 )
 
 // Limits of the history.

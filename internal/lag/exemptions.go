@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/frameworks"
+	"github.com/evenkeel/evenkeel/internal/evaluate/frameworks"
 )
 
 // generatedName matches a UUID, a number of at least five digits, a hexadecimal hash, or the hash of a Kubernetes pod.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/frameworks"
+	"github.com/evenkeel/evenkeel/internal/evaluate/frameworks"
 )
 
 const (

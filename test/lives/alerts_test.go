@@ -58,7 +58,7 @@ var unreachableAlerts = map[string]struct{ file, test string }{
 	"KafkaWritesSlow":           {"exporter/alert_scenes_test.go", "TestAlertScenes"},
 	"KafkaCertificateExpiring":  {"exporter/alert_scenes_test.go", "TestAlertScenes"},
 	// Simulated brokers do not report the replication factors of internal topics.
-	"KafkaInternalTopicRisk": {"internal/risks/risks_test.go", "TestInternalTopics"},
+	"KafkaInternalTopicRisk": {"internal/evaluate/risks/risks_test.go", "TestInternalTopics"},
 	// The simulation has one ensemble, whose servers have no queues.
 	"ZooKeeperMultipleLeaders": {"exporter/alert_scenes_test.go", "TestAlertScenes"},
 	"ZooKeeperSlow":            {"exporter/alert_scenes_test.go", "TestAlertScenes"},

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/risks"
+	"github.com/evenkeel/evenkeel/internal/evaluate/risks"
 	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 

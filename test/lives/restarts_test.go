@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/risks"
+	"github.com/evenkeel/evenkeel/internal/evaluate/risks"
 	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 

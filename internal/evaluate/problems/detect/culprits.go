@@ -1,0 +1,82 @@
+package detect
+
+import (
+	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+)
+
+// observe returns the culprits of one of a problem's conditions.
+func (d *Detector) observe(p *lifecycle.Finding, condition cluster.AlertState) []lifecycle.Observation {
+	all := d.culpritsOf(&p.Problem)
+	switch {
+	case d.IsBuiltIn:
+		// Objections are about the servers of a problem, and must not depend on what has been reported.
+	case condition.Name == alert.Offline.Name, condition.Name == alert.UnderMinISR.Name:
+		all = slices.DeleteFunc(all, func(o lifecycle.Observation) bool { return !o.IsIndirect })
+		return append(d.outageCulprits(p.Key, condition.Name), all...)
+	case p.Key.Kind == cluster.KindGroup:
+		// A group that is losing messages is behind, however late evenkeel can prove its lag.
+		all[0].IsIndirect = condition.Name == alert.Lagging.Name
+	case p.Culprits != nil:
+		all = slices.Clone(p.Culprits)
+	}
+	if d.accompaniesRestarts(condition.Name) && condition.Subject == "" {
+		for i := range all {
+			all[i].Excuse = d.excuseOf(p, all[i].Node)
+		}
+	}
+	return all
+}
+
+// excuseOf returns why a node is expected to be among the culprits of a problem, or a zero value.
+func (d *Detector) excuseOf(p *lifecycle.Finding, node string) cluster.Decision {
+	if d.IsAnnounced(node) {
+		return cluster.Decision{Rule: cluster.RuleMaintenance, Time: cluster.AnnouncementOf(d.Snapshot, node).Until}
+	}
+	if end, isOnCourse := d.OnCourse[node]; isOnCourse && p.Key == cluster.KeyReplicasLag {
+		return cluster.Decision{Rule: cluster.RuleCatchUp, Time: end}
+	}
+	return cluster.Decision{}
+}
+
+// culpritsOf returns the culprits of a problem. By default, these are its brokers, or else the problem itself.
+func (d *Detector) culpritsOf(p *cluster.Problem) []lifecycle.Observation {
+	all := d.NodeCulprits(p.Brokers)
+	if find := d.kinds.Of(p.Key).Culprits; find != nil {
+		all = find(d, p)
+	}
+	if len(all) == 0 {
+		return []lifecycle.Observation{{Culprit: ProblemCulprit(p)}}
+	}
+	return all
+}
+
+func ProblemCulprit(p *cluster.Problem) lifecycle.Culprit {
+	return lifecycle.Culprit{Name: p.Key.String()}
+}
+
+func TopicCulprit(name string) lifecycle.Culprit { return lifecycle.Culprit{Name: "topic " + name} }
+
+func BrokerCulprit(id int32, fault cluster.ProblemKind) lifecycle.Culprit {
+	node := cluster.NodeName(id)
+	return lifecycle.Culprit{Name: "broker " + node, Node: node, Fault: string(fault)}
+}
+
+func (d *Detector) NodeCulprit(node string) lifecycle.Observation {
+	return lifecycle.Observation{Culprit: lifecycle.Culprit{Name: cluster.NameNodes(d.Snapshot, []string{node}), Node: node}}
+}
+
+func (d *Detector) NodeCulprits(ids []int32) (all []lifecycle.Observation) {
+	for _, id := range ids {
+		all = append(all, d.NodeCulprit(cluster.NodeName(id)))
+	}
+	return all
+}
+
+// WholeCluster adds up the occurrences of a problem whose brokers take turns.
+func WholeCluster(_ *Detector, p *cluster.Problem) []lifecycle.Observation {
+	return []lifecycle.Observation{{Culprit: ProblemCulprit(p), IsIndirect: true}}
+}

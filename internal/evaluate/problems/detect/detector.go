@@ -1,0 +1,197 @@
+package detect
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+)
+
+// How long it is normal that a controller or leaders are elected, and that a source cannot be read, for
+// example while evenkeel connects to ZooKeeper again.
+const (
+	FailoverPeriod = 10 * time.Second
+	RetryPeriod    = time.Minute
+)
+
+// Detector is what a check works with. It has one snapshot, and the problems that earlier checks have found in it.
+type Detector struct {
+	// Snapshot must not be changed.
+	Snapshot *cluster.Snapshot
+	// Metadata is nil if it could not be read.
+	Metadata *cluster.TopicMetadata
+	Alerts   alert.Table
+	// IsBuiltIn is true if the alerts have no overrides, and the problems only serve to find the objections.
+	IsBuiltIn bool
+	// OnlyGroups is true on the shards that export no alerts on the cluster.
+	OnlyGroups bool
+	// Problems contains what the checks have added so far, and before contains the problems of the last poll.
+	Problems []*Finding
+	Before   *lifecycle.Tracker
+
+	Impacts *impacts
+	// Brokers is the number of brokers that have replicas and are expected to run, and down lists those that do not.
+	Brokers int
+	Down    []int32
+	// LastUnreadable is the time of the last poll that could not read the partitions.
+	LastUnreadable time.Time
+	// Filling contains the disks that are nearly full or will soon be, once the disks have been checked.
+	Filling []FillingDisk
+	// OnCourse contains when the nodes whose replicas are catching up in time should be in sync.
+	OnCourse map[string]time.Time
+
+	kinds Table
+	// kind is the one that is being checked.
+	kind *Kind
+	// configured knows which failures have been reported. It is the tracker that has the configured alerts.
+	configured *lifecycle.Tracker
+	accepted   config.Risks
+	// ignores reports whether a problem is turned off.
+	ignores func(cluster.ProblemKey) bool
+	// early contains the problems that are too new to be shown. Their time counts if they keep coming back.
+	early []*lifecycle.Finding
+	// lacksGroup reports whether a group is known to be absent. lackedGroup is that of the last poll, or nil.
+	lacksGroup  func(name string) bool
+	lackedGroup func(name string) bool
+}
+
+// runChecks adds the problems of all kinds.
+func (d *Detector) runChecks() {
+	d.Metadata, _ = d.Snapshot.Metadata.Get()
+	d.lacksGroup = cluster.MissingGroups(d.Snapshot)
+	d.countBrokers()
+	d.findImpacts()
+	for i := range d.kinds {
+		d.kind = &d.kinds[i]
+		if !d.IsBuiltIn || d.kind.affectsObjections() {
+			d.kind.Check(d)
+		}
+	}
+}
+
+// detection returns what the checks have found.
+func (d *Detector) detection() *lifecycle.Detection {
+	found := make([]*lifecycle.Finding, len(d.Problems))
+	for i, p := range d.Problems {
+		found[i] = (*lifecycle.Finding)(p)
+	}
+	detection := &lifecycle.Detection{
+		Snapshot:  d.Snapshot,
+		Alerts:    d.Alerts,
+		Found:     found,
+		Early:     d.early,
+		Sees:      func(p *cluster.Problem) bool { return d.kinds.Of(p.Key).Sees(d, p) },
+		Observe:   d.observe,
+		IsPlanned: d.isPlanned,
+		Ignores:   d.ignores,
+		Exclusion: func(key cluster.ProblemKey) string { return exclusions[d.kinds.Of(key).Subject] },
+	}
+	if d.PartitionsKnown() {
+		detection.Offline = d.Impacts.offline
+	}
+	return detection
+}
+
+// exclusions names the settings that turn off the problems of a subject.
+var exclusions = map[cluster.ProblemSubject]string{cluster.SubjectGroup: "groups.exclude", cluster.SubjectTopic: "topics.exclude"}
+
+// Exceeds reports whether a value exceeds the threshold of an alert, if it has one.
+func (d *Detector) Exceeds(a *alert.Alert, value float64) bool {
+	return alert.Exceeds(d.Alerts[a.Name], value)
+}
+
+// IsOngoing reports whether the last poll had a problem.
+func (d *Detector) IsOngoing(key cluster.ProblemKey) bool { return d.Before.Problem(key) != nil }
+
+// Find returns a problem that an earlier check has added, or nil.
+func (d *Detector) Find(key cluster.ProblemKey) *Finding {
+	if i := slices.IndexFunc(d.Problems, func(p *Finding) bool { return p.Key == key }); i >= 0 {
+		return d.Problems[i]
+	}
+	return nil
+}
+
+// AlertStart returns when the condition of an alert without a subject began, or zero if it was false in the last poll.
+func (d *Detector) AlertStart(a *alert.Alert) time.Time {
+	for _, p := range d.Before.Problems() {
+		for _, state := range p.Alerts {
+			if state.Name == a.Name && state.Start.Before(d.Snapshot.Finished) {
+				return state.Start
+			}
+		}
+	}
+	return time.Time{}
+}
+
+// Add is AddFinding for a problem that needs no further settings.
+func (d *Detector) Add(p cluster.Problem) *Finding { return d.AddFinding(Finding{Problem: p}) }
+
+// AddFinding adds a problem of the kind that is being checked, which completes it. It causes its alert, unless its
+// severity is SeverityInfo.
+func (d *Detector) AddFinding(p Finding) *Finding {
+	d.kind.complete(&p.Problem)
+	(*lifecycle.Finding)(&p).CompleteConditions(d.Alerts)
+	d.Problems = append(d.Problems, &p)
+	return &p
+}
+
+// AddEarly adds a problem of the kind that is being checked to the early ones.
+func (d *Detector) AddEarly(p Finding) {
+	d.kind.complete(&p.Problem)
+	d.early = append(d.early, (*lifecycle.Finding)(&p))
+}
+
+// AddWithImpact adds a problem with the effects that are assigned to its key. Effects on clients have
+// alerts of their own.
+func (d *Detector) AddWithImpact(p Finding) *Finding {
+	d.kind.complete(&p.Problem)
+	i := d.Impacts.Of(p.Key)
+	p.Effects = append(i.effects(), p.Effects...)
+	p.Size = i.Size()
+	if len(i.stale) > 0 {
+		stale := slices.Sorted(maps.Keys(i.stale))
+		p.Reason = cluster.JoinReasons(p.Reason, "the offline partitions have other replicas on "+cluster.BrokerNames(stale).Brokers()+
+			", but those were not in sync, so they cannot take over without losing messages")
+		p.Also("", cluster.ClaimStaleReplica, stale...)
+	}
+	if old := d.Before.Problem(p.Key); old != nil && !d.PartitionsKnown() {
+		p.keepEffects(old)
+	}
+	if i.Offline.Count > i.accepted+i.announcedOffline && d.Exceeds(alert.Offline, float64(d.Snapshot.Summary.Offline)) {
+		p.Conditions = append(p.Conditions, alert.Offline.Name)
+	}
+	if i.UnderMinISR.Count > i.announcedUnderMinISR && d.Exceeds(alert.UnderMinISR, float64(max(d.Snapshot.Summary.UnderMinISR, i.UnderMinISR.Count))) {
+		p.Conditions = append(p.Conditions, alert.UnderMinISR.Name)
+	}
+	return d.AddFinding(p)
+}
+
+// IsReported reports whether an alert has already reported a culprit.
+func (d *Detector) IsReported(a *alert.Alert, c lifecycle.Culprit) bool {
+	return d.configured.IsReported(a, c)
+}
+
+// IsGroupAbsent reports whether this poll has asked the group's coordinator, and has not found the group.
+func (d *Detector) IsGroupAbsent(name string) bool { return d.lacksGroup(name) }
+
+// IsGroupDeleted reports whether a group has been absent for two polls. While a coordinator moves, one poll may find its
+// groups neither at the old broker nor at the new one. Only a command cannot wait for a second poll.
+func (d *Detector) IsGroupDeleted(name string) bool {
+	if d.lackedGroup == nil {
+		return d.Snapshot.IsSinglePoll && d.lacksGroup(name)
+	}
+	return d.lacksGroup(name) && d.lackedGroup(name)
+}
+
+// PartitionsKnown reports whether the leaders and ISRs are known.
+func (d *Detector) PartitionsKnown() bool { return cluster.KnowsISRs(d.Snapshot) }
+
+// FillingDisk is a disk that is nearly full, or will soon be.
+type FillingDisk struct {
+	Broker int32
+	Disk   *cluster.Disk
+}

@@ -1,0 +1,45 @@
+package groups_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
+	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
+	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
+)
+
+func TestGroupsStopTogether(t *testing.T) {
+	var groups []cluster.Group
+	for i := range 32 {
+		g := clustertest.LateGroup(fmt.Sprintf("g%02d", i))
+		g.CommitsChanged = clustertest.T0.Add(time.Duration(i) * 2 * time.Second)
+		g.Coordinator = int32(i % 2)
+		g.Host = "10.0.0.7"
+		g.Topics = []cluster.GroupOffsets{{Topic: "orders"}, {Topic: "own-" + g.Name}}
+		groups = append(groups, g)
+	}
+	groups[5].Critical = true
+	groups[6].LostAt = clustertest.T0.Add(time.Hour)
+	groups[30].CommitsChanged = clustertest.T0.Add(-10 * time.Minute)
+	groups[31].Verdict.Status = cluster.StatusBlocked
+	s := clustertest.NewSnapshot(time.Hour, clustertest.Metadata(), clustertest.Brokers("up up")...)
+	s.Groups = cluster.NewResult(&cluster.Groups{Groups: groups})
+	s.Problems = problemstest.Problems(s)
+
+	clustertest.Equal(t, "alerts", len(lifecycle.ActiveAlerts(s.Problems)), 32)
+	for i, g := range groups {
+		reason := s.Problem(cluster.GroupKey(g.Name)).Reason
+		for word, want := range map[string]bool{"29": i < 30, "10.0.0.7": i < 30, "orders": i < 30, "own-": false, "broker": false} {
+			clustertest.Equal(t, word+" in "+reason, strings.Contains(reason, word), want)
+		}
+	}
+	folded := problems.Fold(s.Problems)
+	clustertest.Equal(t, "problems that are shown", len(folded), 4)
+	clustertest.Equal(t, "severity", folded[0].Severity, cluster.SeverityCritical)
+	clustertest.Equal(t, "groups", folded[0].Effects[0].More, 19)
+}

@@ -1,0 +1,53 @@
+// Package leaders checks how partition leaders are distributed, and whether their elections succeed without a loss.
+package leaders
+
+import (
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
+)
+
+// Kinds are the problems with the distribution and the election of partition leaders.
+var Kinds = detect.Table{
+	{
+		Name: cluster.KeyImbalance.Kind, Rank: detect.RankImbalance,
+		Check: checkImbalance, Sees: detect.SeesPartitions, Culprits: electableBrokers,
+		Alerts:  detect.Alerts{alert.LeadershipImbalanced},
+		Forbids: detect.ForbidsNothing,
+	},
+	{
+		Name: "stuck election", Rank: detect.RankImbalance,
+		Check: checkStuckElection, Sees: detect.SeesRegistry,
+		Alerts:      detect.Alerts{alert.ElectionFailed},
+		Inhibitions: []detect.Inhibition{{By: detect.Alerts{alert.LeadershipImbalanced}}},
+		Forbids:     detect.ForbidsNothing,
+	},
+	{
+		Name: "election", Rank: detect.RankImbalance,
+		Check: checkElection, Sees: detect.NeedsNothing,
+		Alerts:  detect.Alerts{alert.ElectionFailed},
+		Forbids: detect.ForbidsNothing,
+	},
+	{
+		Name: "skew", Rank: detect.RankImbalance,
+		Check: checkSkew, Sees: detect.SeesAssignment,
+		Alerts:  detect.Alerts{alert.LeadershipImbalanced},
+		Forbids: detect.ForbidsNothing,
+	},
+	{
+		Name: "empty brokers", Rank: detect.RankImbalance,
+		Check: checkEmptyBrokers, Sees: detect.SeesPartitions,
+		Forbids: detect.ForbidsNothing,
+	},
+	{
+		Name: cluster.KeyDataLoss.Kind, Rank: detect.RankDataLoss,
+		Check: checkDataLoss, Sees: detect.NeedsNothing,
+		Alerts:  detect.Alerts{alert.UncleanElection},
+		Forbids: detect.ForbidsNothing,
+	},
+}
+
+func electableBrokers(d *detect.Detector, _ *cluster.Problem) []lifecycle.Observation {
+	return d.NodeCulprits(d.Snapshot.History.Electable)
+}

@@ -1,0 +1,158 @@
+// Package quorum checks the ZooKeeper ensemble and the controllers, and whether the metadata that they store is still
+// that of the monitored cluster.
+package quorum
+
+import (
+	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
+)
+
+// Kinds are the problems that keep the cluster from changing its metadata. They can explain all others.
+var Kinds = detect.Table{
+	{
+		Name: cluster.KeyLostMetadata.Kind, Rank: detect.RankLostMetadata,
+		Check: checkLostMetadata, Sees: detect.NeedsNothing,
+		Alerts:  detect.Alerts{alert.MetadataLost},
+		Forbids: &detect.Prohibition{Always: detect.ForbidsHandover, Reason: detect.Because("the cluster has lost its metadata")},
+	},
+	{
+		Name: "replaced cluster", Rank: detect.RankUnreachable,
+		Check: checkReplaced, Sees: detect.NeedsNothing,
+		Alerts:  detect.Alerts{alert.MetadataLost},
+		Forbids: detect.ForbidsNothing,
+	},
+	{
+		Name: "other cluster", Rank: detect.RankUnreachable,
+		Check: checkOtherCluster, Sees: detect.NeedsNothing,
+		Alerts:  detect.Alerts{alert.ClusterReplaced},
+		Forbids: &detect.Prohibition{Always: cluster.ForbidRestarts, Reason: detect.Because("the configured addresses lead to another cluster")},
+	},
+	{
+		Name: "extra cluster", Rank: detect.RankUnreachable,
+		Check: checkExtraClusters, Sees: seesAddressCluster,
+		Alerts:  detect.Alerts{alert.Degraded},
+		Forbids: &detect.Prohibition{Always: cluster.ForbidRestarts, Reason: detect.Because("a configured address leads to another cluster")},
+	},
+	{
+		Name: cluster.KeyEnsemble.Kind, Subject: cluster.SubjectQuorum, Rank: detect.RankEnsemble,
+		Check: checkEnsemble, Sees: seesEnsemble, Culprits: missingServers,
+		Alerts:  detect.Alerts{alert.ZooKeeperQuorumLost, alert.ZooKeeperQuorumAtRisk, alert.StatusUnknown, alert.CollectorFailing},
+		Forbids: &detect.Prohibition{IfRecurring: detect.ForbidsHandover, OnlyIfCritical: true},
+	},
+	{
+		Name: "ensemble leaders", Subject: cluster.SubjectQuorum, Rank: detect.RankEnsemble,
+		Check: checkLeaders, Sees: seesServers,
+		Alerts:  detect.Alerts{alert.ZooKeeperMultipleLeaders},
+		Forbids: detect.ForbidsNothing,
+	},
+	{
+		Name: "hidden ZooKeeper modes", Subject: cluster.SubjectQuorum,
+		Check: checkHiddenModes, Sees: seesServers,
+		Alerts:  detect.Alerts{alert.CollectorFailing},
+		Forbids: detect.ForbidsNothing,
+	},
+	{
+		Name: "slow", Subject: cluster.SubjectServer, Rank: detect.RankVoters,
+		Check: checkSlowServers, Sees: seesServers,
+		Alerts:  detect.Alerts{alert.ZooKeeperSlow},
+		Forbids: detect.ForbidsNothing,
+	},
+	{
+		Name: cluster.KeyController.Kind, Subject: cluster.SubjectQuorum, Rank: detect.RankController,
+		Check: checkController, Sees: seesController,
+		Alerts: detect.Alerts{alert.NoController, alert.StatusUnknown},
+		Inhibitions: []detect.Inhibition{
+			{By: detect.Alerts{alert.ZooKeeperQuorumLost}, When: detect.NeedsZooKeeper},
+			{By: detect.Alerts{alert.Offline}, When: detect.NoBrokerIsLeft},
+		},
+		Forbids: &detect.Prohibition{IfRecurring: detect.ForbidsHandover},
+	},
+	{
+		Name: cluster.KeyStaleEpoch.Kind, Subject: cluster.SubjectQuorum, Rank: detect.RankController,
+		Check: checkControllerEpoch, Sees: seesEpoch,
+		Alerts:  detect.Alerts{alert.NoController},
+		Forbids: &detect.Prohibition{Always: detect.ForbidsHandover, Reason: detect.Because(cluster.EpochOutdated)},
+	},
+	{
+		Name: cluster.KeyOutdated.Kind, Rank: detect.RankController,
+		Check: checkOutdatedMetadata, Sees: detect.SeesRegistry,
+		Alerts:      detect.Alerts{alert.MetadataOutdated},
+		Inhibitions: []detect.Inhibition{{By: detect.Alerts{alert.ZooKeeperQuorumLost}, OnlyNew: true}},
+		Forbids:     &detect.Prohibition{Always: cluster.ForbidLeading, IfRecurring: detect.ForbidsHandover},
+	},
+	{
+		Name: "missing metadata", Subject: cluster.SubjectBroker, Rank: detect.RankController,
+		Check: detect.EachBroker(checkMissingMetadata), Sees: detect.ItsBroker(seesBrokerMetadata),
+		Alerts:      detect.Alerts{alert.MetadataOutdated},
+		Inhibitions: []detect.Inhibition{{By: detect.Alerts{alert.NoController}, OnlyNew: true}},
+		Forbids:     &detect.Prohibition{Always: cluster.ForbidLeading, IfRecurring: detect.ForbidsHandover},
+	},
+}
+
+// VoterKinds are the problems of a quorum that still works. A broker that is down can explain them.
+var VoterKinds = detect.Table{
+	{
+		Name: cluster.KeyVoters.Kind, Subject: cluster.SubjectQuorum, Rank: detect.RankVoters,
+		Check: checkQuorum, Sees: seesQuorum, Culprits: missingVoters,
+		Finish: withoutQuorumRisk,
+		Alerts: detect.Alerts{alert.QuorumAtRisk},
+		Inhibitions: []detect.Inhibition{
+			{By: detect.Alerts{alert.BrokerDown, alert.BrokerUnreachable}, When: votersAreBrokers, AsPart: true},
+		},
+		Forbids: &detect.Prohibition{IfRecurring: cluster.ForbidVoting},
+	},
+	{
+		Name: "migration", Rank: detect.RankImbalance,
+		Check: checkMigration, Sees: seesMigration,
+		Alerts:  detect.Alerts{alert.MigrationStalled},
+		Forbids: detect.ForbidsNothing,
+	},
+	{
+		Name: cluster.KindElections, Subject: cluster.SubjectQuorum, Rank: detect.RankVoters,
+		Check: checkTerms, Sees: detect.NeedsNothing,
+		Alerts:  detect.Alerts{alert.ControllerFlapping},
+		Forbids: &detect.Prohibition{Always: detect.ForbidsHandover, Reason: whoKeepsChanging},
+	},
+}
+
+func seesEpoch(d *detect.Detector, _ *cluster.Problem) bool {
+	return d.Snapshot.Metadata.OK() && !d.Snapshot.EpochUnchecked
+}
+
+// votersAreBrokers reports whether each missing controller is a broker with an alert of its own.
+func votersAreBrokers(d *detect.Detector, _, cause *detect.Finding) bool {
+	q, _ := d.Snapshot.Quorum.Get()
+	missing := slices.DeleteFunc(slices.Clone(q.Voters), q.Follows)
+	return len(missing) > 0 && cause.Key == cluster.BrokerKey(missing[0].ID) && len(slices.DeleteFunc(missing, func(voter cluster.QuorumReplica) bool { return hasBrokerAlert(d, voter) })) == 0
+}
+
+func missingVoters(d *detect.Detector, _ *cluster.Problem) (all []lifecycle.Observation) {
+	q, ok := d.Snapshot.Quorum.Get()
+	if !ok {
+		return nil
+	}
+	for _, v := range cluster.LateVoters(q) {
+		all = append(all, d.NodeCulprit(cluster.NodeName(v.ID)))
+	}
+	return all
+}
+
+// missingServers returns no server for a loss of the quorum, which no restart should cause.
+func missingServers(d *detect.Detector, p *cluster.Problem) (all []lifecycle.Observation) {
+	if p.Alert != alert.ZooKeeperQuorumAtRisk.Name || d.Snapshot.Ensemble == nil {
+		return nil
+	}
+	e := d.Snapshot.Ensemble
+	for _, server := range failedServersOf(e) {
+		all = append(all, d.NodeCulprit(server.name))
+	}
+	// A server that is not configured may be missing, too.
+	if serving, known := e.ServingVoters(); known && serving+len(all) < e.ExpectedVoters() {
+		all = append(all, lifecycle.Observation{Culprit: detect.ProblemCulprit(p)})
+	}
+	return all
+}

@@ -1,0 +1,67 @@
+// Package replication checks whether partitions have a leader and enough in-sync replicas.
+package replication
+
+import (
+	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
+)
+
+// Kinds are the problems of partitions that no failed broker explains.
+var Kinds = detect.Table{
+	{
+		Name: cluster.KeyOffline.Kind, Rank: detect.RankPartitions,
+		Check: checkOffline, Sees: detect.SeesPartitions, Culprits: detect.WholeCluster,
+		Alerts:  detect.Alerts{alert.Offline},
+		Forbids: detect.ForbidsNothing,
+	},
+	{
+		Name: cluster.KeyReplicasLag.Kind, Rank: detect.RankPartitions,
+		Check: checkLaggingReplicas, Sees: detect.SeesPartitions, Culprits: laggingBrokers,
+		Alerts:  detect.Alerts{alert.UnderReplicated},
+		Forbids: &detect.Prohibition{Always: cluster.ForbidLeading, IfRecurring: cluster.ForbidLeading | cluster.ForbidReplicas, IsLag: true},
+	},
+	{
+		Name: cluster.KeyMinISR.Kind, Rank: detect.RankPartitions,
+		Check: checkMinISR, Sees: seesMinISR,
+		Alerts:  detect.Alerts{alert.UnderMinISR},
+		Forbids: detect.ForbidsNothing,
+	},
+	{
+		Name: cluster.KindISR, Subject: cluster.SubjectBroker, Rank: detect.RankUnstable,
+		Check: detect.EachBroker(checkISRs), Sees: detect.NeedsNothing,
+		Alerts:  detect.Alerts{alert.ISRFlapping},
+		Forbids: &detect.Prohibition{Always: cluster.ForbidLeading, StillServes: true, IsFlapping: true, IsLag: true},
+	},
+}
+
+// laggingBrokers returns the followers that are out of sync, or their leader if that has lost them. It also returns the
+// cluster as a whole if a restart does not explain the lag.
+func laggingBrokers(d *detect.Detector, p *cluster.Problem) []lifecycle.Observation {
+	s := d.Snapshot
+	if s.Summary == nil {
+		return nil
+	}
+	var ids []int32
+	for link := range s.Summary.LaggingLinks {
+		// Whoever has caused it, a partition cannot depend on a follower that keeps dropping out.
+		if d.IsBuiltIn {
+			ids = append(ids, link.Follower)
+		} else {
+			ids = append(ids, d.Impacts.Laggard(alert.UnderReplicated, link))
+		}
+	}
+	slices.Sort(ids)
+	ids = slices.Compact(ids)
+	isUnexplained := func(id int32) bool {
+		isRestarting := s.History.CatchingUp[id] || s.Summary.Load(id).ShuttingDown || d.IsAnnounced(cluster.NodeName(id))
+		return !isRestarting || slices.Contains(p.Brokers, id)
+	}
+	if slices.ContainsFunc(ids, isUnexplained) {
+		return append(d.NodeCulprits(ids), detect.WholeCluster(d, p)...)
+	}
+	return d.NodeCulprits(ids)
+}

@@ -1,0 +1,203 @@
+package self
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/read/kafka"
+)
+
+// essential is a kind of data without which important alerts cannot fire.
+type essential struct {
+	name      string
+	source    cluster.Source
+	collector string
+	// denial returns what a poll shows about the permission.
+	denial func(d *detect.Detector) denial
+}
+
+// denial is the zero value if a poll does not show whether evenkeel may read some data.
+type denial struct {
+	// isLifted is true if evenkeel may read at least a part of the data.
+	isLifted bool
+	// missing is the ACL whose lack hides all of the data, and disables are the alerts that need it.
+	missing  advice.ACL
+	disables detect.Alerts
+}
+
+var essentials = []essential{
+	{"topics", cluster.SourceOffsets, "lag", topicDenial},
+	{"consumer groups", cluster.SourceGroups, "lag", groupDenial},
+	{"leaders or ISRs", cluster.SourceRegistry, "isr", isrDenial},
+	{"min.insync.replicas settings", cluster.SourceConfigs, "configs", minISRDenial},
+}
+
+var (
+	groupAlerts     = detect.Alerts{alert.Lagging, alert.WillLoseMessages}
+	partitionAlerts = detect.Alerts{alert.Offline, alert.UnderMinISR, alert.UnderReplicated}
+)
+
+// checkDenials adds the ACLs without which evenkeel sees none of some essential data, whether or not it ever had them.
+func checkDenials(d *detect.Detector) {
+	for _, e := range essentials {
+		found := e.denial(d)
+		if found.disables == nil {
+			continue
+		}
+		var names []string
+		for _, a := range found.disables {
+			names = append(names, a.Name)
+		}
+		addReadFailure(d, detect.Finding{Problem: cluster.Problem{
+			Key:        cluster.ProblemKey{Subject: string(e.source)},
+			Subject:    e.collector,
+			Visibility: true,
+			Text:       "evenkeel is not authorized to read any " + e.name,
+			Reason:     "its user lacks " + found.missing.String(),
+			Effects:    []cluster.Effect{{Text: "alerts such as " + strings.Join(names, ", ") + " cannot fire"}},
+			Advice:     advice.Join(grant(d, found.missing), advice.Or(optOut(e.source))),
+		}})
+	}
+}
+
+func grant(d *detect.Detector, acl advice.ACL) advice.Advice {
+	user := cmp.Or(d.Snapshot.User, "USER")
+	step := advice.Do("grant", "Grant %s to evenkeel's user, which can take five minutes to show. If its principal is not User:%s, change that in the command.",
+		acl, cluster.Printable(user))
+	return step.Run(cluster.Tools(d.Snapshot).Allow(user, acl))
+}
+
+func optOut(source cluster.Source) advice.Advice {
+	if source == cluster.SourceGroups {
+		return advice.Do("exclude groups", `If evenkeel should not monitor these groups, add them to groups.exclude, where ".*" matches all.`)
+	}
+	return advice.Do("disable alert", "If you cannot grant it, disable %s in alerts.overrides. It then no longer fires for other failed reads either.", alert.CollectorFailing.Name)
+}
+
+func denialOf(d *detect.Detector, source cluster.Source) denial {
+	for _, e := range essentials {
+		if e.source == source {
+			return e.denial(d)
+		}
+	}
+	return denial{}
+}
+
+func seesDenial(d *detect.Detector, p *cluster.Problem) bool {
+	return denialOf(d, cluster.Source(p.Key.Subject)).isLifted
+}
+
+// isDenied reports whether checkDenials reports a source, so that its single denials need no problems.
+func isDenied(d *detect.Detector, source cluster.Source) bool {
+	return denialOf(d, source).disables != nil
+}
+
+func hasDeniedRequest(d *detect.Detector, source cluster.Source) bool {
+	return slices.ContainsFunc(d.Snapshot.Outcomes[source].Faults, func(f cluster.Fault) bool { return kafka.IsUnauthorized(f.Err) })
+}
+
+func topicDenial(d *detect.Detector) denial {
+	if d.Metadata == nil {
+		return denial{}
+	}
+	describe := advice.ACL{Operation: "Describe", Resource: advice.AllTopics}
+	if len(d.Metadata.Topics) == 0 {
+		// After a real loss, the brokers also have logs of topics that the metadata lacks.
+		if d.Snapshot.HiddenTopics && d.Snapshot.LostMetadata == nil {
+			return denial{missing: describe, disables: slices.Concat(partitionAlerts, groupAlerts)}
+		}
+		return denial{isLifted: cluster.ShowsDeletions(d.Snapshot)}
+	}
+	for _, p := range d.Metadata.Partitions() {
+		if p.End.Known() {
+			return denial{isLifted: true}
+		}
+	}
+	// ZooKeeper shows all topics, but their offsets come from the brokers.
+	if hasDeniedRequest(d, cluster.SourceOffsets) && !slices.ContainsFunc(d.Metadata.Topics, func(t cluster.Topic) bool { return hasNoLeaderToAsk(d, t) }) {
+		return denial{missing: describe, disables: groupAlerts}
+	}
+	return denial{isLifted: isFullyRead(d, cluster.SourceOffsets)}
+}
+
+// hasNoLeaderToAsk reports whether an outage hides if evenkeel may read a topic.
+func hasNoLeaderToAsk(d *detect.Detector, t cluster.Topic) bool {
+	return t.IsMonitored() && !slices.ContainsFunc(t.Partitions, func(p cluster.Partition) bool {
+		leader := d.Snapshot.Broker(p.Leader)
+		return leader != nil && leader.Probe.Answered()
+	})
+}
+
+// mayHideGroups reports whether an empty list of groups is due to ACLs. Without Describe on the cluster, which the disks
+// also need, brokers silently omit the groups that a user may not describe. In KRaft mode, isrDenial reports that ACL.
+func mayHideGroups(d *detect.Detector, groups *cluster.Groups) bool {
+	hasCommits := d.Metadata.Topic(cluster.OffsetsTopic) != nil
+	lacksDescribe := d.Snapshot.Mode == cluster.ModeZooKeeper && kafka.IsUnauthorized(d.Snapshot.Outcomes[cluster.SourceLogDirs].Err)
+	return groups.IsListEmpty && hasCommits && lacksDescribe && !d.IsRegistryDenied() && !detect.LacksGroups(d.Snapshot)
+}
+
+func groupDenial(d *detect.Detector) denial {
+	s := d.Snapshot
+	groups, ok := s.Groups.Get()
+	hasConsumers := func(matches func(*cluster.Group) bool) bool {
+		for i := range groups.Groups {
+			if g := &groups.Groups[i]; cluster.ConsumesTopics(g.Protocol) && matches(g) {
+				return true
+			}
+		}
+		return false
+	}
+	switch {
+	case kafka.IsUnauthorized(s.Groups.Err()), ok && mayHideGroups(d, groups):
+		return denial{missing: advice.ACL{Operation: "Describe", Resource: advice.Cluster}, disables: groupAlerts}
+	case !ok:
+		return denial{}
+	case hasConsumers(func(g *cluster.Group) bool { return !g.OffsetsUnknown }):
+		return denial{isLifted: true}
+	case !hasDeniedRequest(d, cluster.SourceGroups):
+		return denial{isLifted: len(groups.Unread) == 0 && !slices.Contains(s.UnreadGroupPartitions(), true)}
+	case topicDenial(d).disables != nil:
+		// Brokers deny some groups because of their topics.
+		return denial{}
+	case hasConsumers(func(g *cluster.Group) bool { return !kafka.IsUnauthorized(groups.Unread[g.Name]) }):
+		// A group that evenkeel may read is only unavailable.
+		return denial{}
+	case s.IsOlderThan("1.0"):
+		return denial{missing: advice.ACL{Operation: "Read", Resource: advice.AllGroups}, disables: groupAlerts}
+	default:
+		return denial{missing: advice.ACL{Operation: "Describe", Resource: advice.AllGroups}, disables: groupAlerts}
+	}
+}
+
+func isrDenial(d *detect.Detector) denial {
+	if d.IsRegistryDenied() {
+		return denial{missing: advice.ACL{Operation: "Describe", Resource: advice.Cluster}, disables: partitionAlerts}
+	}
+	return denial{isLifted: d.Snapshot.Registrations.OK()}
+}
+
+func minISRDenial(d *detect.Detector) denial {
+	switch {
+	case d.Metadata == nil, d.Snapshot.ZooKeeperUnread:
+		return denial{}
+	case d.Metadata.LeadersOnly:
+		// These brokers report no ISRs, so the setting would be of no use.
+		return denial{isLifted: true}
+	case len(d.Metadata.Topics) == 0, slices.ContainsFunc(d.Metadata.Topics, func(t cluster.Topic) bool { return t.MinISR > 0 }):
+		return denial{isLifted: true}
+	case hasDeniedRequest(d, cluster.SourceConfigs):
+		return denial{missing: advice.ACL{Operation: "DescribeConfigs", Resource: advice.AllTopics}, disables: detect.Alerts{alert.UnderMinISR, alert.WillLoseMessages}}
+	default:
+		return denial{isLifted: isFullyRead(d, cluster.SourceConfigs)}
+	}
+}
+
+func isFullyRead(d *detect.Detector, source cluster.Source) bool {
+	o := d.Snapshot.Outcomes[source]
+	return o.Err == nil && len(o.Faults)+len(o.Passing) == 0 && !d.Snapshot.ZooKeeperUnread
+}
