@@ -12,11 +12,11 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
-	"github.com/evenkeel/evenkeel/internal/nodes"
-	"github.com/evenkeel/evenkeel/internal/replication"
-	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 var sceneStart = time.Now().Add(-24 * time.Hour).Truncate(time.Hour)

@@ -5,8 +5,8 @@ import (
 	"maps"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
-	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 const advertisedListenersKey = "advertised.listeners"

@@ -11,9 +11,9 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
-	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 const secondAddress = "second:9092"

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
-	"github.com/evenkeel/evenkeel/internal/lag"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/lag"
 	"github.com/evenkeel/evenkeel/internal/util/memory"
 )
 

@@ -14,8 +14,8 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
-	"github.com/evenkeel/evenkeel/internal/tracking"
 	"github.com/evenkeel/evenkeel/internal/util/mounts"
 	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/nodes"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 )
 
 // latestShrink is when Kafka at the latest removes followers that cannot reach a new leader.

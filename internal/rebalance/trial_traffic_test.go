@@ -10,8 +10,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/nodes"
-	"github.com/evenkeel/evenkeel/internal/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 )
 
 // hiddenShrink is when Kafka removes the followers with a replica.lag.time.max.ms that evenkeel cannot read.

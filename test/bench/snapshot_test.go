@@ -16,10 +16,10 @@ import (
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/metrics"
-	"github.com/evenkeel/evenkeel/internal/nodes"
-	"github.com/evenkeel/evenkeel/internal/replication"
-	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 const partitionsPerTopic = 50

@@ -68,8 +68,8 @@ var uncausedClaims = map[cluster.ClaimID]string{
 	cluster.ClaimNewDisk:    "internal/evaluate/problems/quorum/problems_test.go",
 	cluster.ClaimStaleEpoch: "internal/read/zookeeper/controller_epoch_test.go",
 	// Simulated consumers commit the right offset, and do not register in ZooKeeper.
-	cluster.ClaimOf(cluster.CommitsOneShort):   "internal/lag/frameworks_test.go",
-	cluster.ClaimOf(cluster.UnownedPartitions): "internal/lag/symptoms_test.go",
+	cluster.ClaimOf(cluster.CommitsOneShort):   "internal/evaluate/analysis/lag/frameworks_test.go",
+	cluster.ClaimOf(cluster.UnownedPartitions): "internal/evaluate/analysis/lag/symptoms_test.go",
 }
 
 // TestEveryClaimIsChecked checks that each claim has either a truth or another test.

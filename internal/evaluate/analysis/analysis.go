@@ -10,15 +10,15 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/disks"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/disks"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/lag"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/leaders"
 	"github.com/evenkeel/evenkeel/internal/evaluate/risks"
-	"github.com/evenkeel/evenkeel/internal/lag"
-	"github.com/evenkeel/evenkeel/internal/nodes"
-	"github.com/evenkeel/evenkeel/internal/replication"
-	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 // Analysis follows one cluster from poll to poll. It is not safe for concurrent use.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/replication"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
 )
 
 // Saved are the problems of a cluster in the state file.

@@ -10,8 +10,8 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
-	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 var alwaysActive = Options{IsActive: func() bool { return true }}

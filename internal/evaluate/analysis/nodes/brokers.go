@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 )
 
 // shortestSession is the shortest default time after which a controller notices that a broker has crashed.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
-	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 func TestLeadership(t *testing.T) {

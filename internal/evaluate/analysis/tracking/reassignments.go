@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/replication"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
 )
 
 // AddReassignments marks the partitions that a controller up to Kafka 2.3 is moving. It assigns all

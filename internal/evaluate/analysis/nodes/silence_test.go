@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
-	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 func TestSilentBroker(t *testing.T) {
