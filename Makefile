@@ -71,7 +71,7 @@ lint: check
 	done
 
 bench:
-	go test -run "^$$" -bench . -benchmem ./test/bench ./internal/metrics ./internal/read/kafka ./internal/evaluate/problems ./internal/evaluate/risks ./internal/read/zookeeper
+	go test -run "^$$" -bench . -benchmem ./test/bench ./internal/report/metrics ./internal/read/kafka ./internal/evaluate/problems ./internal/evaluate/risks ./internal/read/zookeeper
 	go run ./test/bench/compare
 	go run ./test/bench/scale
 

@@ -2,7 +2,7 @@ package collectors
 
 import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/report/metrics"
 )
 
 var probeCollector = &Collector{

@@ -10,7 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
-	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/report/metrics"
 )
 
 // autoPartitions is the number of partitions per shard above which topics.per_partition: auto

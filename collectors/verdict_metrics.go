@@ -11,8 +11,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
-	"github.com/evenkeel/evenkeel/internal/history"
-	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/report/history"
+	"github.com/evenkeel/evenkeel/internal/report/metrics"
 )
 
 // maxProblemRows limits the series with texts. The worst problems come first.

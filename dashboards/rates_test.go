@@ -16,7 +16,7 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	encoding "github.com/evenkeel/evenkeel/internal/metrics"
+	encoding "github.com/evenkeel/evenkeel/internal/report/metrics"
 	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 

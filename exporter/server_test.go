@@ -24,7 +24,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/report/metrics"
 	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
 	"github.com/evenkeel/evenkeel/internal/util/security"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
-	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/report/metrics"
 )
 
 // pollSamples yields the samples of a poll and then the others. The label slices of a

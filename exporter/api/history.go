@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/history"
+	"github.com/evenkeel/evenkeel/internal/report/history"
 )
 
 // History contains figures of the last hour, and events of the last 24 hours.

@@ -11,7 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/history"
+	"github.com/evenkeel/evenkeel/internal/report/history"
 )
 
 // brokerRow is a broker in a table.

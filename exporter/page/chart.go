@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/history"
+	"github.com/evenkeel/evenkeel/internal/report/history"
 )
 
 // The size of a chart in its own units. The page stretches it.

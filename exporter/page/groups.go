@@ -13,7 +13,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	groupproblems "github.com/evenkeel/evenkeel/internal/evaluate/problems/groups"
-	"github.com/evenkeel/evenkeel/internal/history"
+	"github.com/evenkeel/evenkeel/internal/report/history"
 )
 
 // groupRow is a group in a table.

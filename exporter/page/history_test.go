@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/history"
+	"github.com/evenkeel/evenkeel/internal/report/history"
 )
 
 func TestFoldEvents(t *testing.T) {

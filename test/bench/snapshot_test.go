@@ -19,7 +19,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
-	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/report/metrics"
 )
 
 const partitionsPerTopic = 50

@@ -110,7 +110,7 @@ func TestLabelValueLengthLimit(t *testing.T) {
 		"alerts/runbooks/EvenkeelAbsent.md": "label_value_length_limit",
 		"deploy/helm/evenkeel/README.md":    "labelValueLengthLimit",
 	} {
-		text, err := os.ReadFile("../../" + file)
+		text, err := os.ReadFile("../../../" + file)
 		if err != nil {
 			t.Fatal(err)
 		}
