@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/act/rebalance"
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 const clusterWithState = `

@@ -9,8 +9,8 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/elections"
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // commandsPath is where the web server has the routes of the control socket.

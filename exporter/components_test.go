@@ -12,10 +12,10 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
+	"github.com/evenkeel/evenkeel/internal/act/rebalance"
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // autoElections is a cluster without ZooKeeper that does not respond.

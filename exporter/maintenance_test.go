@@ -13,9 +13,9 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
-	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
 	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 	"github.com/evenkeel/evenkeel/internal/util/security"

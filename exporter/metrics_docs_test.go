@@ -14,7 +14,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/exporter/alerting"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/exporter/watch"
-	"github.com/evenkeel/evenkeel/internal/requests"
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
 	"github.com/evenkeel/evenkeel/internal/util/security"
 )

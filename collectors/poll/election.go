@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/collectors"
+	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
 // Reasons why no broker can hold an election.

@@ -15,10 +15,10 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/collectors"
+	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
 var (

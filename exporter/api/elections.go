@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/watch"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
-	"github.com/evenkeel/evenkeel/internal/requests"
+	"github.com/evenkeel/evenkeel/internal/act/rebalance"
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 )
 
 // Elections contains the state of automatic elections and the journal of all clusters.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 )
 
 // startingBroker is blocked for a minute. Another election is then running for a minute.

@@ -16,8 +16,8 @@ import (
 
 	promconfig "github.com/prometheus/common/config"
 
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 

@@ -11,8 +11,8 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
 // printReordering replaces printPlan.

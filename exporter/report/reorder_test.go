@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 )
 
 func TestReorderWithOldInstance(t *testing.T) {

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 func TestDefaultDirectories(t *testing.T) {

@@ -8,11 +8,11 @@ import (
 	"github.com/prometheus/prometheus/model/labels"
 
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
+	"github.com/evenkeel/evenkeel/internal/act/rebalance"
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // firstCluster is a cluster in the format of the first release. That format and today's both have

@@ -12,13 +12,13 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/elections"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/act/rebalance"
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/report/history"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // useRebalancer sets the requests, the rebalancer and their lock.

@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 func TestExplainLockError(t *testing.T) {

@@ -14,9 +14,9 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/evenkeel/evenkeel/exporter/report"
+	"github.com/evenkeel/evenkeel/internal/act/rebalance"
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // errReorderFlags refuses flags that would skip safety checks, or carry out only a part of a plan.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	commands "github.com/evenkeel/evenkeel/exporter/report"
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // maintenanceSteps are mixed into any life. NODES is a broker, a rack such as rack:a, or a voter such as voter:0.

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/act/rebalance/reorder"
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/reorder"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // These reasons block a manual election with Reorder. They are not in Reasons, because they never block mode auto.

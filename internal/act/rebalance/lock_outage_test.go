@@ -10,9 +10,9 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // groupPlay is a runner whose lock is a Kafka group. It has 120 partitions to elect after a minute, in three batches.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // observeLosses notes the brokers that have lost leadership again after an election, and returns

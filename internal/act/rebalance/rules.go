@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // Reason is why a preferred leader is not elected now. It is the value of the label reason of

@@ -12,9 +12,9 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // changed returns how many partitions have another order than at first, and how many another leader.

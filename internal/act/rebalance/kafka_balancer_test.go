@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 func TestBalancerOutlook(t *testing.T) {

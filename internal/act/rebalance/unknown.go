@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
 

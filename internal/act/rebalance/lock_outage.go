@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // lockOutage returns why no instance can use the lock, or nil if that is not known.

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // TestObserver checks what interrupts the time for which a replica has been ready.

@@ -15,10 +15,10 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/go-zookeeper/zk"
 
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // TestRunner checks batches, pauses, verification and journal of a run.

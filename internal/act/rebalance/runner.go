@@ -16,11 +16,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 const (
