@@ -15,7 +15,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // autoElections is a cluster without ZooKeeper that does not respond.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/act/requests"
-	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 const unknownUser = "unknown user"

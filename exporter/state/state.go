@@ -23,8 +23,8 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/act/requests"
-	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/report/history"
+	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
 

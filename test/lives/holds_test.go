@@ -9,7 +9,7 @@ import (
 
 	commands "github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
-	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 var output = flag.String("output", "", "directory for the metrics, the status pages and the list of pictures")

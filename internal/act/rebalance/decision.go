@@ -7,7 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // Partition identifies a partition.

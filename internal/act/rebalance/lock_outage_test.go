@@ -12,7 +12,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // groupPlay is a runner whose lock is a Kafka group. It has 120 partitions to elect after a minute, in three batches.

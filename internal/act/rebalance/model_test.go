@@ -11,9 +11,9 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
+	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // TestModel simulates clusters with random faults, and compares every election with an oracle that

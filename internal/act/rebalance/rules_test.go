@@ -10,7 +10,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // change changes a scene.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // PeerChain returns the certificates on which the trust in the other side of a connection rests, nil without TLS.

@@ -27,7 +27,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/act/requests"
-	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // Exit statuses for invalid arguments or an invalid configuration.

@@ -15,7 +15,7 @@ import (
 var yamlBlocks = regexp.MustCompile("(?s)```yaml\n(.*?)```")
 
 func TestDocumentedLogins(t *testing.T) {
-	data, err := os.ReadFile("../../docs/connecting.md")
+	data, err := os.ReadFile("../../../docs/connecting.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,7 +40,7 @@ func TestDocumentedLogins(t *testing.T) {
 
 // TestDocumentedDefaults checks that the example in docs/reference/configuration.md has every key with its default.
 func TestDocumentedDefaults(t *testing.T) {
-	data, err := os.ReadFile("../../docs/reference/configuration.md")
+	data, err := os.ReadFile("../../../docs/reference/configuration.md")
 	if err != nil {
 		t.Fatal(err)
 	}
