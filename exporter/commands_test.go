@@ -26,7 +26,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/exporter/watch"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
@@ -141,7 +141,7 @@ func TestCommandsWithoutUsableInstance(t *testing.T) {
 		cfg := through(t, url)
 		snapshottest.Contains(t, runCheck(t, cfg, report.CheckOptions{JSON: true}), `"verdict": "unknown"`, says, "exit 3", "!secret")
 		snapshottest.Contains(t, runLag(t, cfg, report.LagOptions{}), says)
-		if result, err := report.Execute(t.Context(), cfg, "", requests.Command{Action: requests.Pause}, quiet); err == nil {
+		if result, err := report.Execute(t.Context(), cfg, "", commands.Command{Action: commands.Pause}, quiet); err == nil {
 			t.Errorf("%s: %s", url, result)
 		}
 	}
@@ -287,7 +287,7 @@ func maintain(t *testing.T, cfg *config.Config, opts report.MaintenanceOptions) 
 }
 
 func announced(e *Exporter) int {
-	return len(requests.Of(e.currentWatchers()[0].Requests).Known().Maintenance)
+	return len(commands.Of(e.currentWatchers()[0].Requests).Known().Maintenance)
 }
 
 func TestInstancesWithoutLock(t *testing.T) {
@@ -302,7 +302,7 @@ func TestInstancesWithoutLock(t *testing.T) {
 	withMissing := through(t, urls[0], "http://127.0.0.1:1")
 	snapshottest.Contains(t, maintain(t, withMissing, broker(1)), "exit 3", "127.0.0.1:1")
 	snapshottest.Contains(t, runCheck(t, withMissing, report.CheckOptions{}), "unknown - ", "cluster a: ", "exit 3")
-	result, err := report.Execute(t.Context(), withMissing, "", requests.Command{Action: requests.Pause}, quiet)
+	result, err := report.Execute(t.Context(), withMissing, "", commands.Command{Action: commands.Pause}, quiet)
 	if err == nil || result == "" || first.currentWatchers()[0].Rebalancer.Status().Paused == nil {
 		t.Errorf("a pause that reaches one of two instances: %q, %v", result, err)
 	}
@@ -395,7 +395,7 @@ func TestLoginPageIsNoSuccess(t *testing.T) {
 		}
 		e.Handler().ServeHTTP(w, r)
 	}))
-	if result, err := report.Execute(t.Context(), through(t, url), "a", requests.Command{Action: requests.Pause}, quiet); err == nil {
+	if result, err := report.Execute(t.Context(), through(t, url), "a", commands.Command{Action: commands.Pause}, quiet); err == nil {
 		t.Error(result)
 	}
 }

@@ -12,8 +12,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
@@ -64,7 +64,7 @@ func TestLostStatePausesElections(t *testing.T) {
 			awaitProblem(t, e, componentKey(cluster.ComponentStateFile), content != "")
 			_, page := fetch(t, e, "GET", "/clusters/a")
 			snapshottest.Contains(t, page, "Elections are paused", path)
-			_, err := report.Execute(t.Context(), e.cfg, "", requests.Command{Action: requests.Resume}, e.log)
+			_, err := report.Execute(t.Context(), e.cfg, "", commands.Command{Action: commands.Resume}, e.log)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -96,7 +96,7 @@ func TestStateFileInUse(t *testing.T) {
 	first, stop := startWithDefaultFile(t, path)
 	defer stop()
 	awaitProblem(t, first, componentKey(cluster.ComponentStateDirectory), false)
-	if _, err := first.currentWatchers()[0].Rebalancer.Execute(t.Context(), requests.Command{Action: requests.Pause}); err != nil {
+	if _, err := first.currentWatchers()[0].Rebalancer.Execute(t.Context(), commands.Command{Action: commands.Pause}); err != nil {
 		t.Fatal(err)
 	}
 	second, stop := startWithDefaultFile(t, path)
@@ -132,12 +132,12 @@ func TestCommandsOnFullDisk(t *testing.T) {
 	e, stop := startWithDefaultFile(t, path)
 	defer stop()
 	runner := e.currentWatchers()[0].Rebalancer
-	for _, action := range []requests.Action{requests.Pause, requests.Resume} {
-		result, err := runner.Execute(t.Context(), requests.Command{Action: action})
+	for _, action := range []commands.Action{commands.Pause, commands.Resume} {
+		result, err := runner.Execute(t.Context(), commands.Command{Action: action})
 		if err != nil || !strings.Contains(result, path) {
 			t.Errorf("%s: got %q, %v, want a warning that names the file", action, result, err)
 		}
-		if isPaused := runner.CheckPause(t.Context()) != nil; isPaused != (action == requests.Pause) {
+		if isPaused := runner.CheckPause(t.Context()) != nil; isPaused != (action == commands.Pause) {
 			t.Errorf("%s: paused is %t", action, isPaused)
 		}
 	}
@@ -180,8 +180,8 @@ func TestEphemeralState(t *testing.T) {
 			if c.yaml == withZooKeeper {
 				return
 			}
-			for _, action := range []requests.Action{requests.Pause, requests.Exclude} {
-				result, err := e.currentWatchers()[0].Rebalancer.Execute(t.Context(), requests.Command{Action: action, For: time.Hour})
+			for _, action := range []commands.Action{commands.Pause, commands.Exclude} {
+				result, err := e.currentWatchers()[0].Rebalancer.Execute(t.Context(), commands.Command{Action: action, For: time.Hour})
 				if err != nil || strings.Contains(result, "persistence.enabled") != c.isEphemeral {
 					t.Errorf("%s: got %q, %v", action, result, err)
 				}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/report"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
@@ -25,8 +25,8 @@ func TestControlSocket(t *testing.T) {
 		t.Fatal(err)
 	}
 	log := slog.New(slog.DiscardHandler)
-	send := func(c requests.Command) (string, error) { return report.Execute(t.Context(), cfg, "", c, log) }
-	if _, err := send(requests.Command{Action: requests.Pause}); err == nil {
+	send := func(c commands.Command) (string, error) { return report.Execute(t.Context(), cfg, "", c, log) }
+	if _, err := send(commands.Command{Action: commands.Pause}); err == nil {
 		t.Error("paused without a server")
 	}
 
@@ -36,19 +36,19 @@ func TestControlSocket(t *testing.T) {
 		t.Fatalf("no private socket: %v, %v", info, err)
 	}
 	r := e.currentWatchers()[0].Rebalancer
-	if result, err := send(requests.Command{Action: requests.Pause, By: "ann", Reason: "new disk & more"}); err != nil || !strings.Contains(result, "cluster a: ") {
+	if result, err := send(commands.Command{Action: commands.Pause, By: "ann", Reason: "new disk & more"}); err != nil || !strings.Contains(result, "cluster a: ") {
 		t.Fatalf("pause: %q, %v", result, err)
 	}
 	if p := r.Status().Paused; p == nil || p.By != "ann" || p.Reason != "new disk & more" || !p.Until.IsZero() {
 		t.Errorf("got pause %+v", p)
 	}
-	if _, err := send(requests.Command{Action: requests.Exclude, Broker: 3, For: time.Hour}); err != nil || len(r.Status().Excluded) != 1 {
+	if _, err := send(commands.Command{Action: commands.Exclude, Broker: 3, For: time.Hour}); err != nil || len(r.Status().Excluded) != 1 {
 		t.Errorf("exclude: %v, %v", r.Status().Excluded, err)
 	}
-	if _, err := send(requests.Command{Action: requests.Exclude, Broker: 3}); err != nil || len(r.Status().Excluded) != 0 {
+	if _, err := send(commands.Command{Action: commands.Exclude, Broker: 3}); err != nil || len(r.Status().Excluded) != 0 {
 		t.Errorf("include: %v, %v", r.Status().Excluded, err)
 	}
-	if _, err := send(requests.Command{Action: requests.Resume}); err != nil || r.Status().Paused != nil {
+	if _, err := send(commands.Command{Action: commands.Resume}); err != nil || r.Status().Paused != nil {
 		t.Errorf("resume: %+v, %v", r.Status().Paused, err)
 	}
 	status, err := report.Elect(t.Context(), cfg, report.ElectOptions{DryRun: true, Out: new(strings.Builder), Logger: log})
@@ -85,7 +85,7 @@ func TestMaintenanceCommand(t *testing.T) {
 		if got, err := report.Maintain(t.Context(), e.cfg, c.opts); got != c.want {
 			t.Errorf("%s: got %s and %v, want %s; output: %s", c.name, got, err, c.want, c.opts.Out)
 		}
-		if got := requests.Of(e.currentWatchers()[0].Requests).Known().Maintenance; len(got) != c.announcements {
+		if got := commands.Of(e.currentWatchers()[0].Requests).Known().Maintenance; len(got) != c.announcements {
 			t.Errorf("%s: the maintenance is %v", c.name, got)
 		}
 	}
@@ -119,7 +119,7 @@ func TestDefaultStateFileIsShared(t *testing.T) {
 	if run(second).state.Persistent() {
 		t.Error("two servers use the same file")
 	}
-	pause := requests.Command{Action: requests.Pause}
+	pause := commands.Command{Action: commands.Pause}
 	if result, err := report.Execute(t.Context(), second, "", pause, log); err == nil {
 		t.Errorf("paused another cluster: %s", result)
 	}

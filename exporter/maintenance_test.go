@@ -13,7 +13,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
@@ -135,9 +135,9 @@ func TestDoneNeedsAllInstances(t *testing.T) {
 		time.Sleep(time.Minute)
 		// This instance has started too late to know that the broker has kept running.
 		late := monitor(s.T, s.sim, config.Shard{}, withAdminAPI)
-		manager := requests.Of(late.currentWatchers()[0].Requests)
-		if _, err := manager.Update(s.Context(), func(state *requests.State) error {
-			state.Maintenance = maps.Clone(requests.Of(s.instance.currentWatchers()[0].Requests).Known().Maintenance)
+		manager := commands.Of(late.currentWatchers()[0].Requests)
+		if _, err := manager.Update(s.Context(), func(state *commands.State) error {
+			state.Maintenance = maps.Clone(commands.Of(s.instance.currentWatchers()[0].Requests).Known().Maintenance)
 			return nil
 		}); err != nil {
 			s.Fatal(err)
@@ -198,10 +198,10 @@ func TestAnnouncementOf060(t *testing.T) {
 func TestRestartCheckSeesOtherInstancesMaintenance(t *testing.T) {
 	runScript(t, func(s script) {
 		// Another instance changes the store, which this one only reads after a poll.
-		manager := requests.Of(s.instance.currentWatchers()[0].Requests)
+		manager := commands.Of(s.instance.currentWatchers()[0].Requests)
 		synctest.Wait()
 		stored, _ := manager.Load(s.Context())
-		stored.Maintenance = map[string]requests.Entry{"2": {Since: time.Now(), Until: time.Now().Add(time.Hour)}}
+		stored.Maintenance = map[string]commands.Entry{"2": {Since: time.Now(), Until: time.Now().Add(time.Hour)}}
 		if _, err := manager.Replace(s.Context(), stored); err != nil {
 			s.Fatal(err)
 		}

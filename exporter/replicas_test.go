@@ -19,7 +19,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/exporter/watch"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/run/config"
@@ -30,8 +30,8 @@ func forAnHour(id int32) report.MaintenanceOptions {
 	return report.MaintenanceOptions{Nodes: report.Nodes{IDs: []int32{id}}, For: time.Hour}
 }
 
-func requestsOf(e *Exporter) *requests.Manager {
-	return requests.Of(e.currentWatchers()[0].Requests)
+func requestsOf(e *Exporter) *commands.Manager {
+	return commands.Of(e.currentWatchers()[0].Requests)
 }
 
 func (s script) addInstance() *Exporter { return monitor(s.T, s.sim, config.Shard{}, withAdminAPI) }
@@ -78,7 +78,7 @@ func TestReplicasThatShareNothing(t *testing.T) {
 			snapshottest.Contains(s.T, runCheck(s.T, s.cfg, report.CheckOptions{RestartNodes: broker1}), "--state.share", "exit 3")
 			snapshottest.Contains(s.T, runCheck(s.T, s.cfg, report.CheckOptions{}), "exit 0")
 
-			_, err := report.Execute(s.Context(), s.cfg, "", requests.Command{Action: requests.Pause}, quiet)
+			_, err := report.Execute(s.Context(), s.cfg, "", commands.Command{Action: commands.Pause}, quiet)
 			for _, e := range []*Exporter{s.instance, other} {
 				s.wantAnnounced(e, 0)
 				if err == nil || requestsOf(e).Known().Paused == nil {
@@ -106,7 +106,7 @@ func TestReplicaThatTheSearchHasMissed(t *testing.T) {
 
 		wasChosen.Store(false)
 		s.cfg = through(s.T, s.intercept(s.instance, "pause", once))
-		if _, err := report.Execute(s.Context(), s.cfg, "", requests.Command{Action: requests.Pause}, quiet); err != nil {
+		if _, err := report.Execute(s.Context(), s.cfg, "", commands.Command{Action: commands.Pause}, quiet); err != nil {
 			s.Error(err)
 		}
 	})
@@ -137,7 +137,7 @@ func TestAllReplicasBehindOneURLMustAgree(t *testing.T) {
 		time.Sleep(time.Minute)
 		// This instance has started too late to know that the broker has kept running.
 		late := s.addInstance()
-		_, _ = requestsOf(late).Update(s.Context(), func(state *requests.State) error {
+		_, _ = requestsOf(late).Update(s.Context(), func(state *commands.State) error {
 			state.Maintenance = maps.Clone(requestsOf(s.instance).Known().Maintenance)
 			return nil
 		})
@@ -300,7 +300,7 @@ func TestCommandDoesNotHoldUpReload(t *testing.T) {
 				return "", err
 			}
 			reason, _ := io.ReadAll(r.Body)
-			return watcher.Rebalancer.Execute(s.Context(), requests.Command{Action: requests.Pause, Reason: string(reason)})
+			return watcher.Rebalancer.Execute(s.Context(), commands.Command{Action: commands.Pause, Reason: string(reason)})
 		})
 		if pause := requestsOf(e).Known().Paused; pause == nil || pause.Reason != "upgrade" {
 			s.Errorf("the pause after the reload is %v", pause)
@@ -314,8 +314,8 @@ func TestLongReasonsAreShortened(t *testing.T) {
 		opts := forAnHour(1)
 		opts.Reason = "a\r\nb" + long
 		snapshottest.Contains(s.T, maintain(s.T, s.cfg, opts), "shortened", "exit 0")
-		for _, action := range []requests.Action{requests.Pause, requests.Exclude} {
-			result, _ := requestsOf(s.instance).Execute(s.Context(), requests.Command{Action: action, For: time.Hour, By: long, Reason: long})
+		for _, action := range []commands.Action{commands.Pause, commands.Exclude} {
+			result, _ := requestsOf(s.instance).Execute(s.Context(), commands.Command{Action: action, For: time.Hour, By: long, Reason: long})
 			snapshottest.Contains(s.T, result, "shortened")
 		}
 		snapshottest.Contains(s.T, string(requestsOf(s.instance).Known().Marshal()), `"reason":"a b`, long[:400], "!"+long[:402])
@@ -374,7 +374,7 @@ func TestReplicaThatDoesNotRespond(t *testing.T) {
 		working := s.instance.Handler()
 		s.cfg = s.roundRobin(hung, working, working)
 		asked := time.Now()
-		_, err := report.Execute(s.Context(), s.cfg, "", requests.Command{Action: requests.Pause}, quiet)
+		_, err := report.Execute(s.Context(), s.cfg, "", commands.Command{Action: commands.Pause}, quiet)
 		if pause := requestsOf(s.instance).Known().Paused; err == nil || pause == nil || pause.Since.Sub(asked) > time.Second {
 			s.Errorf("want a pause at once, and an error: %v, %v", pause, err)
 		}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
@@ -88,9 +88,9 @@ func TestBrokerDiesDuringCheck(t *testing.T) {
 						left--
 					})
 					if test.inMaintenance != "" {
-						order := requests.Entry{Since: time.Now(), Until: time.Now().Add(time.Hour)}
-						poller.Orders = func() requests.State {
-							return requests.State{Maintenance: map[string]requests.Entry{test.inMaintenance: order}}
+						order := commands.Entry{Since: time.Now(), Until: time.Now().Add(time.Hour)}
+						poller.Orders = func() commands.State {
+							return commands.State{Maintenance: map[string]commands.Entry{test.inMaintenance: order}}
 						}
 					}
 					if test.isRunning {

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
 )
 
 func TestDescribeRebalance(t *testing.T) {
@@ -23,8 +23,8 @@ func TestDescribeRebalance(t *testing.T) {
 				{Reason: rebalance.Settling, Partitions: 3, Message: "broker 2"},
 			},
 		},
-		Paused:   &requests.Entry{Since: since},
-		Excluded: map[int32]requests.Entry{7: {Since: since, Until: since.Add(time.Hour)}},
+		Paused:   &commands.Entry{Since: since},
+		Excluded: map[int32]commands.Entry{7: {Since: since, Until: since.Add(time.Hour)}},
 	}
 	text, err := json.Marshal(DescribeRebalance(w, status, time.Now()))
 	if err != nil {

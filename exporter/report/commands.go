@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -16,7 +16,7 @@ const unknownUser = "unknown user"
 
 // Execute executes a command in a cluster, whose name may be empty if the configuration has only one. It returns the
 // result in words, and also an error if the command has reached only some instances.
-func Execute(ctx context.Context, cfg *config.Config, name string, command requests.Command, log *slog.Logger) (string, error) {
+func Execute(ctx context.Context, cfg *config.Config, name string, command commands.Command, log *slog.Logger) (string, error) {
 	all, err := findCluster(ctx, cfg, []string{name}, electing, log)
 	defer all.close()
 	if err != nil {

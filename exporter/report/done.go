@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/run/config"
@@ -95,7 +95,7 @@ func askDone(ctx context.Context, sources []source, q doneRequest) (*doneAnswer,
 // answer carries out the request on polls that begin after it.
 func (q doneRequest) answer(
 	ctx context.Context,
-	manager *requests.Manager,
+	manager *commands.Manager,
 	poll func(context.Context) (*cluster.Snapshot, error),
 ) (*doneAnswer, error) {
 	s, err := poll(ctx)
@@ -120,7 +120,7 @@ func (q doneRequest) answer(
 	}
 }
 
-func (q doneRequest) record(ctx context.Context, manager *requests.Manager, s *cluster.Snapshot) (result string, err error) {
+func (q doneRequest) record(ctx context.Context, manager *commands.Manager, s *cluster.Snapshot) (result string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	stored, err := manager.Refresh(ctx)
@@ -139,7 +139,7 @@ func (q doneRequest) record(ctx context.Context, manager *requests.Manager, s *c
 }
 
 // names returns the names of the nodes. A process that has never seen a broker running may not know it, or its rack.
-func (q doneRequest) names(s *cluster.Snapshot, stored requests.State) ([]string, error) {
+func (q doneRequest) names(s *cluster.Snapshot, stored commands.State) ([]string, error) {
 	q.Nodes = q.Nodes.resolve(s)
 	_, addressErr := q.Nodes.findServers(s)
 	for _, node := range slices.Sorted(maps.Keys(stored.Maintenance)) {

@@ -12,20 +12,20 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 
-func heldStore(names ...string) *requests.Store {
-	entries := map[string]requests.Entry{}
+func heldStore(names ...string) *commands.Store {
+	entries := map[string]commands.Entry{}
 	for _, name := range names {
-		entries[name] = requests.Entry{Since: time.Now(), HeldSince: time.Now(), Until: time.Now().Add(time.Hour)}
+		entries[name] = commands.Entry{Since: time.Now(), HeldSince: time.Now(), Until: time.Now().Add(time.Hour)}
 	}
-	return requests.NewLocalStore(requests.State{Maintenance: entries}, nil)
+	return commands.NewLocalStore(commands.State{Maintenance: entries}, nil)
 }
 
 func TestDoneOfSeveralNodes(t *testing.T) {
@@ -59,7 +59,7 @@ func TestDoneOfSeveralNodes(t *testing.T) {
 		if err := q.Nodes.Set(c.list); err != nil {
 			t.Fatal(err)
 		}
-		manager := requests.NewManager(heldStore(strings.Fields(c.held)...), nil, nil)
+		manager := commands.NewManager(heldStore(strings.Fields(c.held)...), nil, nil)
 		_, err := q.record(t.Context(), manager, s)
 		if left := len(manager.Known().Maintenance); !errors.Is(err, c.want) || left != c.left {
 			t.Errorf("%+v: got %v, and %d left", c, err, left)
@@ -72,7 +72,7 @@ func TestDoneOfUnknownNode(t *testing.T) {
 	for mode, waits := range map[cluster.Mode]bool{cluster.ModeZooKeeper: false, cluster.ModeKRaft: true} {
 		s := restartSnapshot(1, 1)
 		s.Mode = mode
-		_, err := doneRequest{Nodes: Nodes{IDs: []int32{9}}}.names(s, requests.State{})
+		_, err := doneRequest{Nodes: Nodes{IDs: []int32{9}}}.names(s, commands.State{})
 		if err == nil || errors.Is(err, nodes.ErrUnknown) != waits {
 			t.Errorf("%s: %v", mode, err)
 		}
@@ -91,7 +91,7 @@ func TestDoneSeesControllerThatHasJustStopped(t *testing.T) {
 		}
 		for _, id := range []int32{102, 103} {
 			q := doneRequest{Nodes: Nodes{IDs: []int32{id}}}
-			a, err := q.answer(t.Context(), requests.NewManager(heldStore("102", "103"), nil, nil), poll)
+			a, err := q.answer(t.Context(), commands.NewManager(heldStore("102", "103"), nil, nil), poll)
 			if err != nil || a.Agrees != (id == 103) {
 				t.Errorf("controller %d: got %+v, %v", id, a, err)
 			}
@@ -122,7 +122,7 @@ func TestDoneWithoutInstance(t *testing.T) {
 				t.Fatal(err)
 			}
 			t.Cleanup(p.close)
-			p.requests = requests.NewManager(store, nil, nil)
+			p.requests = commands.NewManager(store, nil, nil)
 			p.runner = rebalance.NewRunner(rebalance.Options{Journal: p.runner.Journal, Policy: rebalance.Policy{MaxAge: time.Minute}}, p.requests)
 			return p
 		}

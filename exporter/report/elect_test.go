@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -20,7 +20,7 @@ func TestCommandsWithoutBroker(t *testing.T) {
 		t.Fatal(err)
 	}
 	log := slog.New(slog.DiscardHandler)
-	_, paused := Execute(t.Context(), cfg, "", requests.Command{Action: requests.Pause}, log)
+	_, paused := Execute(t.Context(), cfg, "", commands.Command{Action: commands.Pause}, log)
 	status, elected := Elect(t.Context(), cfg, ElectOptions{Out: io.Discard, Logger: log})
 	if status != ElectUnknown {
 		t.Errorf("elect: status %d, want %d", status, ElectUnknown)

@@ -16,7 +16,7 @@ import (
 
 	promconfig "github.com/prometheus/common/config"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/util/security"
 )
@@ -149,7 +149,7 @@ func (i *instance) restart(ctx context.Context, q restartQuestion) (*restartAnsw
 	return ask[restartAnswer](ctx, i, r)
 }
 
-func (i *instance) execute(ctx context.Context, c requests.Command) (string, error) {
+func (i *instance) execute(ctx context.Context, c commands.Command) (string, error) {
 	query := url.Values{"by": {c.By}, "reason": {c.Reason}, "for": {c.For.String()}, "broker": {strconv.Itoa(int(c.Broker))}}
 	return i.command(ctx, request{path: string(c.Action), query: query, timeout: commandTimeout})
 }
@@ -178,7 +178,7 @@ func (i *instance) announce(ctx context.Context, a maintenanceRequest) (string, 
 	result, err := i.command(ctx, r)
 	switch {
 	case errors.Is(err, errRejected):
-		return "", requests.ErrOtherMaintenance
+		return "", commands.ErrOtherMaintenance
 	case errors.Is(err, errOldInstance) && a.Hold:
 		return "", fmt.Errorf("%s: %w", i.name, errNoHolds)
 	default:

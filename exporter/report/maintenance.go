@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/util/timeouts"
@@ -46,13 +46,13 @@ type maintenanceRequest struct {
 	Nodes Nodes `json:"nodes"`
 	// IsRolling is as in the restart check.
 	IsRolling bool `json:"rolling,omitempty"`
-	requests.Maintenance
+	commands.Maintenance
 }
 
 func (a maintenanceRequest) isChecked() bool { return a.For > 0 && !a.Force }
 
 // record repeats the restart check on a new snapshot, and records the maintenance unless other maintenance was faster.
-func (a maintenanceRequest) record(ctx context.Context, manager *requests.Manager, s *cluster.Snapshot) (string, error) {
+func (a maintenanceRequest) record(ctx context.Context, manager *commands.Manager, s *cluster.Snapshot) (string, error) {
 	nodes, err := a.Nodes.names(s, a.For == 0)
 	if err == nil && a.For > 0 {
 		err = checkSharedNames(s, a.Nodes.resolve(s).Servers)
@@ -62,7 +62,7 @@ func (a maintenanceRequest) record(ctx context.Context, manager *requests.Manage
 	}
 	q := restartQuestion{nodes: a.Nodes, isRolling: a.IsRolling}
 	if a.isChecked() && q.evaluate(s).Verdict != cluster.Healthy {
-		return "", requests.ErrOtherMaintenance
+		return "", commands.ErrOtherMaintenance
 	}
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
@@ -117,7 +117,7 @@ func (o MaintenanceOptions) maintain(ctx context.Context, sources []source) (clu
 	deadline := time.Now().Add(o.Wait)
 	for try := 1; ; try++ {
 		verdict, err := o.checkAndAnnounce(ctx, sources)
-		if !errors.Is(err, requests.ErrOtherMaintenance) {
+		if !errors.Is(err, commands.ErrOtherMaintenance) {
 			return verdict, err
 		}
 		if try >= quickTries {
@@ -125,7 +125,7 @@ func (o MaintenanceOptions) maintain(ctx context.Context, sources []source) (clu
 				return verdict, err
 			}
 		}
-		fmt.Fprintf(o.Out, "%s: checking again\n", requests.ErrOtherMaintenance)
+		fmt.Fprintf(o.Out, "%s: checking again\n", commands.ErrOtherMaintenance)
 		if o.Wait > 0 {
 			o.Wait = max(time.Until(deadline), time.Nanosecond)
 		}
@@ -136,7 +136,7 @@ func (o MaintenanceOptions) checkAndAnnounce(ctx context.Context, sources []sour
 	a := maintenanceRequest{
 		Nodes:       o.Nodes,
 		IsRolling:   o.Wait > 0,
-		Maintenance: requests.Maintenance{ID: rand.Text(), For: o.For, Hold: o.Hold, By: o.By, Reason: o.Reason, Force: o.Force},
+		Maintenance: commands.Maintenance{ID: rand.Text(), For: o.For, Hold: o.Hold, By: o.By, Reason: o.Reason, Force: o.Force},
 	}
 	if o.For > 0 {
 		answer, err := checkRestart(ctx, sources, CheckOptions{RestartNodes: o.Nodes, Wait: o.Wait, Color: o.Color, Out: o.Out}, true)

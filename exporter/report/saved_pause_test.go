@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/state"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
 )
@@ -20,7 +20,7 @@ func TestCommandKnowsSavedPauseWithoutLock(t *testing.T) {
 		p := &process{config: cfg.Clusters[0], log: slog.New(slog.DiscardHandler)}
 		p.readState = func() (*state.File, error) {
 			file, err := state.Read("", p.log)
-			file.Update("a", false, func(c *state.Cluster) { c.Rebalance.State.Paused = &requests.Entry{Since: time.Now()} })
+			file.Update("a", false, func(c *state.Cluster) { c.Rebalance.State.Paused = &commands.Entry{Since: time.Now()} })
 			return file, err
 		}
 		if err := p.open(); err != nil {

@@ -12,8 +12,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/util/timeouts"
@@ -32,7 +32,7 @@ type source interface {
 
 	plan(ctx context.Context, m rebalance.Manual) (rebalance.Decision, error)
 	elect(ctx context.Context, m rebalance.Manual, d rebalance.Decision) (*rebalance.Run, error)
-	execute(ctx context.Context, c requests.Command) (result string, err error)
+	execute(ctx context.Context, c commands.Command) (result string, err error)
 	// prepareAnnouncement returns an error if maintenance could not be recorded.
 	prepareAnnouncement(ctx context.Context, o MaintenanceOptions) error
 	announce(ctx context.Context, a maintenanceRequest) (result string, err error)

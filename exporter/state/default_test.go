@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
@@ -163,7 +163,7 @@ func TestPauseIsNotLostWithTheAddresses(t *testing.T) {
 		}
 		f.Update("c", true, func(c *Cluster) {
 			c.Addresses = []string{"z1:2181/"}
-			c.Rebalance.State.Paused = &requests.Entry{By: "ann"}
+			c.Rebalance.State.Paused = &commands.Entry{By: "ann"}
 		})
 		f.Close([]string{"c"})
 	}

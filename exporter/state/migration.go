@@ -8,8 +8,8 @@ import (
 	"github.com/prometheus/prometheus/model/labels"
 
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
@@ -20,7 +20,7 @@ import (
 type firstCluster struct {
 	Brokers   []tracking.KnownBroker `json:"known_brokers"`
 	Rebalance struct {
-		Kept requests.State `json:"kept"`
+		Kept commands.State `json:"kept"`
 		Runs []struct {
 			rebalance.Run
 			Overridden []string `json:"overridden"`

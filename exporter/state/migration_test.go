@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 )
@@ -40,11 +40,11 @@ func TestFirstFormat(t *testing.T) {
 	want := Cluster{
 		Memory: poll.Memory{Brokers: tracking.KnownBrokers{7: {ID: 7, Address: "b7:9092", LastSeen: at}}},
 		Rebalance: Rebalance{
-			State: requests.State{
+			State: commands.State{
 				Version:      1,
 				LastElection: at,
-				Paused:       &requests.Entry{Since: at},
-				Excluded:     map[int32]requests.Entry{3: {Until: at}},
+				Paused:       &commands.Entry{Since: at},
+				Excluded:     map[int32]commands.Entry{3: {Until: at}},
 				Elected:      map[int32][]rebalance.Partition{1: {{Topic: "a", ID: 2}}},
 				ElectedAt:    map[int32]time.Time{1: at},
 				Losses:       map[int32][]time.Time{2: {at}},

@@ -21,8 +21,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/report/history"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/util/timeouts"
@@ -52,10 +52,10 @@ type Cluster struct {
 
 // Rebalance is the state of automatic elections in a cluster.
 type Rebalance struct {
-	State requests.State  `json:"state,omitzero"` // a copy, if it is stored in ZooKeeper
+	State commands.State  `json:"state,omitzero"` // a copy, if it is stored in ZooKeeper
 	Runs  []rebalance.Run `json:"runs,omitempty"` // newest first
 	// Pending contains the changes that ZooKeeper or the group does not have yet.
-	Pending []requests.Pending `json:"pending,omitempty"`
+	Pending []commands.Pending `json:"pending,omitempty"`
 	// WasOnlyMember is true if the Kafka group had no other member when this instance last joined it.
 	WasOnlyMember bool `json:"was_only_member,omitempty"`
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/elections"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
@@ -55,7 +55,7 @@ func (w *Watcher) useRebalancer() {
 	}
 	kept := StateFile{
 		State: saved.State,
-		Save:  func(s requests.State) error { return saveRequests(func(r *state.Rebalance) { r.State = s }) },
+		Save:  func(s commands.State) error { return saveRequests(func(r *state.Rebalance) { r.State = s }) },
 		file:  file,
 		// Another known instance may have received a pause while this one was stopped.
 		wasOnlyMember: saved.WasOnlyMember && len(saved.State.Instances) < 2,
@@ -65,14 +65,14 @@ func (w *Watcher) useRebalancer() {
 	if _, isGroup := w.lock.(*kafka.GroupLock); isGroup && !w.sharesThroughGroup() {
 		opts.Store = kept.newStore()
 	}
-	manager := requests.NewManager(opts.Store, opts.Maintenance, opts.Record)
+	manager := commands.NewManager(opts.Store, opts.Maintenance, opts.Record)
 	manager.Restore(saved.State)
-	manager.KeepPending(requests.PendingFile{
+	manager.KeepPending(commands.PendingFile{
 		Saved:      saved.Pending,
-		Save:       func(p []requests.Pending) error { return saveRequests(func(r *state.Rebalance) { r.Pending = p }) },
+		Save:       func(p []commands.Pending) error { return saveRequests(func(r *state.Rebalance) { r.Pending = p }) },
 		Persistent: file.Persistent,
 	})
-	w.Requests = (*requests.Handle)(manager)
+	w.Requests = (*commands.Handle)(manager)
 	w.Rebalancer = rebalance.NewRunner(opts, manager)
 }
 
@@ -93,7 +93,7 @@ func (w *Watcher) readSharedState(ctx context.Context, first *cluster.Snapshot) 
 	ctx, cancel := context.WithTimeout(ctx, w.Config.Poll.Timeout)
 	defer cancel()
 	// After an error, the poll shows why the state is not shared.
-	_, _ = requests.Of(w.Requests).Refresh(ctx)
+	_, _ = commands.Of(w.Requests).Refresh(ctx)
 }
 
 // SharedStore names the znode or group through which an instance shares its pauses, exclusions and maintenance. If there
@@ -139,9 +139,9 @@ type Lock interface {
 // StateFile is where an instance keeps the state of elections, or its copy of the one in ZooKeeper.
 type StateFile struct {
 	// State is the last state that this instance knew.
-	State requests.State
+	State commands.State
 	// Save may be nil.
-	Save func(requests.State) error
+	Save func(commands.State) error
 	// Persistent is true if the state outlives a restart.
 	Persistent bool
 
@@ -157,8 +157,8 @@ func (f StateFile) isPersistent() bool {
 	return f.Persistent
 }
 
-func (f StateFile) newStore() *requests.Store {
-	store := requests.NewLocalStore(f.State, f.Save)
+func (f StateFile) newStore() *commands.Store {
+	store := commands.NewLocalStore(f.State, f.Save)
 	store.Persistent = f.isPersistent
 	return store
 }
@@ -178,7 +178,7 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 	}
 	if lock := reader.ZooKeeperLock(path, elections.ProcessName()); lock != nil {
 		opts.Lock = zooKeeperLock{lock, reader}
-		opts.Store = requests.NewZooKeeperStore(zooKeeperLock{lock, reader}, file.State, file.Save)
+		opts.Store = commands.NewZooKeeperStore(zooKeeperLock{lock, reader}, file.State, file.Save)
 		opts.CheckAccess = func(ctx context.Context, s *cluster.Snapshot) error {
 			return lock.CheckAccess(ctx, reader.WritesElections(s))
 		}
@@ -187,7 +187,7 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 	if !sharesFile {
 		file = StateFile{}
 	}
-	store := &requests.Store{Save: file.Save}
+	store := &commands.Store{Save: file.Save}
 	group := kafka.GroupLockOptions{
 		Group:      strings.Trim(path, "/"),
 		Holder:     elections.ProcessName(),
@@ -195,7 +195,7 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 		Keeps:      sharesFile,
 		IsOptional: sharesFile && opts.Policy.Mode != config.ModeAuto,
 		Version:    -1,
-		Merge:      requests.Merge,
+		Merge:      commands.Merge,
 		Persistent: file.isPersistent,
 		Save:       func(data []byte, version int32) { _ = store.Keep(data, version) }, // the state file logs errors
 	}
@@ -231,7 +231,7 @@ func (l zooKeeperLock) Act(ctx context.Context) (holder string, acting bool, err
 	return holder, acting, explainLockError(err, l.reader.LastEnsemble())
 }
 
-// Load implements requests.VersionedData.
+// Load implements commands.VersionedData.
 func (l zooKeeperLock) Load(ctx context.Context) (data []byte, version int32, err error) {
 	data, version, err = l.Lock.Load(ctx)
 	return data, version, explainLockError(err, l.reader.LastEnsemble())
@@ -243,7 +243,7 @@ func explainLockError(err error, e *cluster.Ensemble) error {
 	case err == nil, zookeeper.IsUnauthorized(err):
 		return err
 	case e != nil && e.Retired():
-		return fmt.Errorf("%w: %w", requests.ErrRetiredStore, err)
+		return fmt.Errorf("%w: %w", commands.ErrRetiredStore, err)
 	default:
 		return fmt.Errorf("the lock is in ZooKeeper: %w", err)
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/evenkeel/evenkeel/exporter/state"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/run/config"
@@ -24,7 +24,7 @@ func TestExplainLockError(t *testing.T) {
 		"stopped after a migration": {&cluster.Ensemble{Servers: down, Optional: true}, true},
 	} {
 		err := explainLockError(io.EOF, c.ensemble)
-		if !errors.Is(err, io.EOF) || errors.Is(err, requests.ErrRetiredStore) != c.isRetired {
+		if !errors.Is(err, io.EOF) || errors.Is(err, commands.ErrRetiredStore) != c.isRetired {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -42,13 +42,13 @@ func TestOnlyMemberAfterRestart(t *testing.T) {
 	}{
 		{state.Rebalance{}, false},
 		{state.Rebalance{WasOnlyMember: true}, true},
-		{state.Rebalance{WasOnlyMember: true, State: requests.State{Instances: map[string]requests.Instance{"a": {}, "b": {}}}}, false},
+		{state.Rebalance{WasOnlyMember: true, State: commands.State{Instances: map[string]commands.Instance{"a": {}, "b": {}}}}, false},
 	} {
 		file, err := state.Open("", log)
 		if err != nil {
 			t.Fatal(err)
 		}
-		c.saved.State.Paused = &requests.Entry{}
+		c.saved.State.Paused = &commands.Entry{}
 		file.Update("a", false, func(s *state.Cluster) { s.Rebalance = c.saved })
 		w, err := New(cfg.Clusters[0], file, nil, nil, log)
 		if err != nil {

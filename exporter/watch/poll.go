@@ -13,8 +13,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/self"
@@ -75,7 +75,7 @@ func (w *Watcher) analyze(reading analysis.Reading) analysis.Result {
 	if w.Rebalancer != nil {
 		reading.HasExcluded = w.Rebalancer.HasExcluded
 		reading.Outlook = func(s *cluster.Snapshot) cluster.ElectionOutlook { return rebalance.OutlookOf(w.Rebalancer, s) }
-		requests.AddPlannedWork(s, requests.Of(w.Requests).Known())
+		commands.AddPlannedWork(s, commands.Of(w.Requests).Known())
 		s.Elected = w.Rebalancer.Journal.Elected(s.Finished)
 		s.FailedElection = w.Rebalancer.Journal.LastFailure(s.Finished)
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
@@ -48,7 +48,7 @@ type Watcher struct {
 	Rebalancer *rebalance.Runner // nil if another shard runs the elections
 	History    *history.History  // of the last hours
 	// Requests has the pauses, exclusions and maintenance. It is nil if another shard has them.
-	Requests *requests.Handle
+	Requests *commands.Handle
 	// Components returns a new map with the state of the components that all clusters share. It may be nil.
 	Components func() cluster.ComponentErrors
 

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	commands "github.com/evenkeel/evenkeel/exporter/report"
+	cli "github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/fakenet"
@@ -87,7 +87,7 @@ func (l *life) serve(handler http.HandlerFunc) (cfg *config.Config, stop func())
 }
 
 // selection returns some nodes as the argument of a command.
-func (l *life) selection(nodes []node) (selected commands.Nodes) {
+func (l *life) selection(nodes []node) (selected cli.Nodes) {
 	for _, n := range nodes {
 		l.evenkeel.must(selected.Set(l.truth.nameOf(n)))
 	}
@@ -98,18 +98,18 @@ func (l *life) selection(nodes []node) (selected commands.Nodes) {
 func (l *life) runCheck(nodes ...node) outcome {
 	selected := l.selection(nodes)
 	return l.runCommand(func(cfg *config.Config, out io.Writer) (bool, error) {
-		verdict, err := commands.Check(l.t.Context(), cfg, commands.CheckOptions{RestartNodes: selected, Out: out})
+		verdict, err := cli.Check(l.t.Context(), cfg, cli.CheckOptions{RestartNodes: selected, Out: out})
 		return verdict == cluster.Healthy, err
 	})
 }
 
 // runMaintenance runs evenkeel maintenance.
-func (l *life) runMaintenance(nodes []node, opts commands.MaintenanceOptions) outcome {
+func (l *life) runMaintenance(nodes []node, opts cli.MaintenanceOptions) outcome {
 	opts.Nodes = l.selection(nodes)
 	opts.By = "ann"
 	return l.runCommand(func(cfg *config.Config, out io.Writer) (bool, error) {
 		opts.Out = out
-		verdict, err := commands.Maintain(l.t.Context(), cfg, opts)
+		verdict, err := cli.Maintain(l.t.Context(), cfg, opts)
 		return verdict == cluster.Healthy, err
 	})
 }

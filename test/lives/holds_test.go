@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	commands "github.com/evenkeel/evenkeel/exporter/report"
+	cli "github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
@@ -22,16 +22,16 @@ const (
 
 var holdSteps = []step{
 	{text: hold, do: onNodes(func(l *life, nodes []node, a arguments) {
-		l.maintain(nodes, commands.MaintenanceOptions{For: a.duration("DEADLINE"), Hold: true})
+		l.maintain(nodes, cli.MaintenanceOptions{For: a.duration("DEADLINE"), Hold: true})
 	})},
 	{text: hold + " by force", do: onNodes(func(l *life, nodes []node, a arguments) {
-		l.maintain(nodes, commands.MaintenanceOptions{For: a.duration("DEADLINE"), Hold: true, Force: true})
+		l.maintain(nodes, cli.MaintenanceOptions{For: a.duration("DEADLINE"), Hold: true, Force: true})
 	})},
 	{text: reportDone, do: onNodes(func(l *life, nodes []node, _ arguments) {
-		l.maintain(nodes, commands.MaintenanceOptions{Done: true})
+		l.maintain(nodes, cli.MaintenanceOptions{Done: true})
 	})},
 	{text: reportDone + " within DURATION", do: onNodes(func(l *life, nodes []node, a arguments) {
-		l.maintain(nodes, commands.MaintenanceOptions{Done: true, Wait: a.duration("DURATION")})
+		l.maintain(nodes, cli.MaintenanceOptions{Done: true, Wait: a.duration("DURATION")})
 	})},
 	{text: "run elect --wait for broker BROKER", do: func(l *life, a arguments) { l.handLeadersBack(l.Brokers[a.count("BROKER")]) }},
 	{text: "let each move of TOPIC take DURATION", do: onTopic(func(_ *life, t *topic, a arguments) { t.CopyTime = a.duration("DURATION") })},
@@ -48,7 +48,7 @@ func (l *life) runLoop(a arguments, holds bool) {
 			return
 		}
 		nodes := []node{n}
-		l.mustSucceed(l.maintain(nodes, commands.MaintenanceOptions{For: loopWait, Wait: loopWait, Hold: holds}))
+		l.mustSucceed(l.maintain(nodes, cli.MaintenanceOptions{For: loopWait, Wait: loopWait, Hold: holds}))
 		reboot := a.duration("DURATION") + a.duration("DOWNTIME")
 		hasRebooted := false
 		l.schedule(a.duration("DURATION"), func() { l.stopNodes(nodes) })
@@ -61,7 +61,7 @@ func (l *life) runLoop(a arguments, holds bool) {
 			l.waitExactly(reboot)
 		}
 		if holds {
-			l.mustSucceed(l.maintain(nodes, commands.MaintenanceOptions{Done: true, Wait: loopWait}))
+			l.mustSucceed(l.maintain(nodes, cli.MaintenanceOptions{Done: true, Wait: loopWait}))
 		}
 		if n.broker != nil {
 			l.mustSucceed(l.handLeadersBack(n.broker))
@@ -90,12 +90,12 @@ func (l *life) handLeadersBack(b *broker) outcome {
 	l.change(func() { l.needNotSettle = b })
 	defer l.change(func() { l.needNotSettle = nil })
 	return l.runCommand(func(cfg *config.Config, out io.Writer) (bool, error) {
-		opts := commands.ElectOptions{Yes: true, Wait: loopWait, Out: out}
+		opts := cli.ElectOptions{Yes: true, Wait: loopWait, Out: out}
 		opts.Broker = &b.ID
 		opts.AwaitsProof = true
 		opts.Waived.Settling = true
-		status, err := commands.Elect(l.t.Context(), cfg, opts)
-		return status == commands.ElectDone, err
+		status, err := cli.Elect(l.t.Context(), cfg, opts)
+		return status == cli.ElectDone, err
 	})
 }
 

@@ -7,18 +7,18 @@ import (
 	"testing/synctest"
 	"time"
 
-	commands "github.com/evenkeel/evenkeel/exporter/report"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	cli "github.com/evenkeel/evenkeel/exporter/report"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 // maintenanceSteps are mixed into any life. NODES is a broker, a rack such as rack:a, or a voter such as voter:0.
 var maintenanceSteps = []step{
 	{text: "announce NODES for DEADLINE", undo: "end the maintenance of NODES", do: onNodes(func(l *life, nodes []node, a arguments) {
-		l.maintain(nodes, commands.MaintenanceOptions{For: a.duration("DEADLINE")})
+		l.maintain(nodes, cli.MaintenanceOptions{For: a.duration("DEADLINE")})
 	})},
 	{text: "announce NODES for DEADLINE by force, and stop them", undo: "start NODES again", do: onNodes(func(l *life, nodes []node, a arguments) {
-		l.maintain(nodes, commands.MaintenanceOptions{For: a.duration("DEADLINE"), Force: true})
+		l.maintain(nodes, cli.MaintenanceOptions{For: a.duration("DEADLINE"), Force: true})
 		l.stopNodes(nodes)
 	})},
 	{text: "end the maintenance of NODES", do: onNodes((*life).endMaintenance)},
@@ -127,7 +127,7 @@ func (l *life) whyRefused(s *cluster.Snapshot, nodes []node, isRolling bool) str
 }
 
 // maintain runs evenkeel maintenance, and passes what it has recorded to the twin and the oracle.
-func (l *life) maintain(nodes []node, opts commands.MaintenanceOptions) outcome {
+func (l *life) maintain(nodes []node, opts cli.MaintenanceOptions) outcome {
 	// The elections so far are judged by the old announcements, and those during the command by the new ones.
 	l.change(func() {})
 	o := l.runMaintenance(nodes, opts)
@@ -153,7 +153,7 @@ func (l *life) maintain(nodes []node, opts commands.MaintenanceOptions) outcome 
 }
 
 // informTwin stands in for a shared store. A command would make the twin poll at other instants than evenkeel.
-func (l *life) informTwin(nodes []node, opts commands.MaintenanceOptions, until time.Time) {
+func (l *life) informTwin(nodes []node, opts cli.MaintenanceOptions, until time.Time) {
 	if l.twin == nil {
 		return
 	}
@@ -163,12 +163,12 @@ func (l *life) informTwin(nodes []node, opts commands.MaintenanceOptions, until 
 	}
 	w := watcherOf(l.twin.exporter)
 	published, _ := w.Current(time.Now())
-	manager := requests.Of(w.Requests)
+	manager := commands.Of(w.Requests)
 	var err error
 	if opts.Done {
 		_, err = manager.Finish(l.t.Context(), published.Snapshot, names, "ann", func(*cluster.Snapshot, string) error { return nil })
 	} else {
-		m := requests.Maintenance{For: max(time.Until(until), 0), Hold: opts.Hold, By: "ann", Force: true}
+		m := commands.Maintenance{For: max(time.Until(until), 0), Hold: opts.Hold, By: "ann", Force: true}
 		_, err = manager.Announce(l.t.Context(), published.Snapshot, names, m)
 	}
 	l.twin.must(err)
@@ -176,7 +176,7 @@ func (l *life) informTwin(nodes []node, opts commands.MaintenanceOptions, until 
 }
 
 func (l *life) endMaintenance(nodes []node, _ arguments) {
-	l.maintain(nodes, commands.MaintenanceOptions{})
+	l.maintain(nodes, cli.MaintenanceOptions{})
 }
 
 func (l *life) endAllMaintenance() {
@@ -204,7 +204,7 @@ type announcement struct {
 }
 
 // noteAnnouncement records what a command has announced or ended. The snapshot is the first one after that.
-func (t *truth) noteAnnouncement(n node, opts commands.MaintenanceOptions, s *cluster.Snapshot) {
+func (t *truth) noteAnnouncement(n node, opts cli.MaintenanceOptions, s *cluster.Snapshot) {
 	a := &announcement{since: s.Started, began: s.Started, until: s.Started.Add(opts.For), isHeld: opts.Hold}
 	if t.sees(n) && !t.refuses() {
 		a.polled = s.Started

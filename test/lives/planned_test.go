@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	commands "github.com/evenkeel/evenkeel/exporter/report"
+	cli "github.com/evenkeel/evenkeel/exporter/report"
 )
 
 // plannedSteps follow the documented procedures. They need a healthy cluster, and fail the life if evenkeel gets in
@@ -134,7 +134,7 @@ func (l *life) workOn(nodes []node, a arguments) {
 		})
 	}
 	l.awaitApproval(nodes)
-	l.mustSucceed(l.maintain(nodes, commands.MaintenanceOptions{For: 2*d + 2*slack}))
+	l.mustSucceed(l.maintain(nodes, cli.MaintenanceOptions{For: 2*d + 2*slack}))
 	l.stopNodes(nodes)
 	l.interruptAndWait(d)
 	expectHealth()

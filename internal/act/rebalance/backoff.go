@@ -5,13 +5,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 // observeLosses notes the brokers that have lost leadership again after an election, and returns
 // whether there were any.
-func observeLosses(s *requests.State, snapshot *cluster.Snapshot, now time.Time) (changed bool) {
+func observeLosses(s *commands.State, snapshot *cluster.Snapshot, now time.Time) (changed bool) {
 	metadata, _ := snapshot.Metadata.Get()
 	for broker, sample := range s.Elected {
 		lost := 0
@@ -27,7 +27,7 @@ func observeLosses(s *requests.State, snapshot *cluster.Snapshot, now time.Time)
 		if s.Losses == nil {
 			s.Losses = map[int32][]time.Time{}
 		}
-		s.Losses[broker] = append(requests.RecentLosses(s, broker, now), cmp.Or(stopped, now))
+		s.Losses[broker] = append(commands.RecentLosses(s, broker, now), cmp.Or(stopped, now))
 		delete(s.Elected, broker)
 		changed = true
 	}
@@ -73,7 +73,7 @@ func backoffEnd(recent []time.Time, settle time.Duration, now time.Time) time.Ti
 	}
 	wait := settle
 	for range recent {
-		wait = min(2*wait, requests.LossPeriod)
+		wait = min(2*wait, commands.LossPeriod)
 	}
 	return last.Add(wait)
 }

@@ -4,15 +4,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 func TestLosses(t *testing.T) {
 	c := newScene(3, 4)
-	var s requests.State
+	var s commands.State
 	for i := range int32(4) {
-		requests.AddElected(&s, 0, Partition{Topic: "t00", ID: i})
+		commands.AddElected(&s, 0, Partition{Topic: "t00", ID: i})
 	}
 	observe := func(leads int) bool {
 		for i := range c.topics[0].Partitions {
@@ -40,7 +40,7 @@ func TestLosses(t *testing.T) {
 	} {
 		c := newScene(3, 4)
 		change(&c.topics[0])
-		s := requests.State{Elected: map[int32][]Partition{0: {{Topic: "t00"}}}}
+		s := commands.State{Elected: map[int32][]Partition{0: {{Topic: "t00"}}}}
 		if observeLosses(&s, c.snapshot(0), t0) {
 			t.Errorf("%s counts as a loss", name)
 		}
@@ -61,8 +61,8 @@ func TestLossIsDatedByAnOrderlyRestart(t *testing.T) {
 		scene.topics[0].Partitions[0].Leader = 1
 		snapshot := scene.snapshot(0)
 		snapshot.Restarts = map[string][]cluster.Restart{"0": c.restarts}
-		s := requests.State{LastElection: t0.Add(-time.Hour)}
-		requests.AddElected(&s, 0, Partition{Topic: "t00"})
+		s := commands.State{LastElection: t0.Add(-time.Hour)}
+		commands.AddElected(&s, 0, Partition{Topic: "t00"})
 		if !observeLosses(&s, snapshot, t0) || !s.Losses[0][0].Equal(c.want) {
 			t.Errorf("%s: losses at %v, want %v", name, s.Losses[0], c.want)
 		}

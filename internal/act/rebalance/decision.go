@@ -5,13 +5,13 @@ import (
 	"regexp"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // Partition identifies a partition.
-type Partition = requests.Partition
+type Partition = commands.Partition
 
 // Candidate is a partition that is not led by its preferred leader.
 type Candidate struct {
@@ -171,7 +171,7 @@ func (m *Manual) matchesBroker(id int32) bool { return m == nil || m.Broker == n
 // Memory is what Decide needs besides the snapshot.
 type Memory struct {
 	Observer     *Observer // has observed the snapshot
-	State        requests.State
+	State        commands.State
 	NotLeader    string // why another instance runs the elections, or "" if this one does
 	Unauthorized string // the missing permission, if known
 }

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -18,16 +18,16 @@ func TestEventsReachOtherInstances(t *testing.T) {
 		shared := newAgreed()
 		r := g.start(quick(config.ModeAuto), nil, shared.store(), NewJournal(nil, nil))
 		time.Sleep(5 * time.Minute)
-		for _, c := range []requests.Command{
-			{Action: requests.Pause, By: "ann", Reason: "migration"}, {Action: requests.Resume},
-			{Action: requests.Exclude, Broker: 2, For: time.Hour}, {Action: requests.Exclude, Broker: 2},
+		for _, c := range []commands.Command{
+			{Action: commands.Pause, By: "ann", Reason: "migration"}, {Action: commands.Resume},
+			{Action: commands.Exclude, Broker: 2, For: time.Hour}, {Action: commands.Exclude, Broker: 2},
 		} {
 			if _, err := r.Execute(t.Context(), c); err != nil {
 				t.Fatal(err)
 			}
 		}
 		var got []string
-		manager := requests.NewManager(shared.store(), nil, func(_ time.Time, text string) { got = append(got, text) })
+		manager := commands.NewManager(shared.store(), nil, func(_ time.Time, text string) { got = append(got, text) })
 		other := NewRunner(Options{Policy: quick(config.ModeDryRun), Journal: NewJournal(nil, nil), Log: slog.New(slog.DiscardHandler)}, manager)
 		other.turn(t.Context())
 		want := []string{

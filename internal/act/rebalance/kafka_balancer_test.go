@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
@@ -53,18 +53,18 @@ func TestBalancerOutlook(t *testing.T) {
 
 func TestCommandsMentionKafkasBalancer(t *testing.T) {
 	for name, tt := range map[string]struct {
-		command  requests.Command
+		command  commands.Command
 		balancer *bool
 		want     bool
 	}{
-		"pause":           {requests.Command{Action: requests.Pause}, nil, true},
-		"exclude":         {requests.Command{Action: requests.Exclude, For: time.Hour}, new(true), true},
-		"balancer is off": {requests.Command{Action: requests.Pause}, new(false), false},
-		"resume":          {requests.Command{Action: requests.Resume}, nil, false},
-		"lifted":          {requests.Command{Action: requests.Exclude}, nil, false},
+		"pause":           {commands.Command{Action: commands.Pause}, nil, true},
+		"exclude":         {commands.Command{Action: commands.Exclude, For: time.Hour}, new(true), true},
+		"balancer is off": {commands.Command{Action: commands.Pause}, new(false), false},
+		"resume":          {commands.Command{Action: commands.Resume}, nil, false},
+		"lifted":          {commands.Command{Action: commands.Exclude}, nil, false},
 	} {
 		opts := Options{Policy: quick(config.ModeOff), Journal: NewJournal(nil, nil), Log: slog.New(slog.DiscardHandler)}
-		r := NewRunner(opts, requests.NewManager(newAgreed().store(), nil, nil))
+		r := NewRunner(opts, commands.NewManager(newAgreed().store(), nil, nil))
 		c := newScene(4, 4)
 		s := c.snapshot(c.now)
 		s.LeaderRebalance = tt.balancer

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -51,11 +51,11 @@ func (r *Runner) checkLock(ctx context.Context) error {
 }
 
 func isLockUnavailable(err error) bool {
-	return requests.IsUnavailable(err) || errors.Is(err, requests.ErrRetiredStore)
+	return commands.IsUnavailable(err) || errors.Is(err, commands.ErrRetiredStore)
 }
 
 // requestsFor returns the manager of the state that an election obeys.
-func (r *Runner) requestsFor(p Policy) *requests.Manager {
+func (r *Runner) requestsFor(p Policy) *commands.Manager {
 	if p.lockErr != nil {
 		return r.requests.Fallback()
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
@@ -26,7 +26,7 @@ func startInGroup(t *testing.T, mode config.Mode, isOnlyMember bool) *groupPlay 
 	p := &groupPlay{group: newAgreed()}
 	g := newStage(t, 120)
 	g.prepare = func(r *Runner) {
-		r.requests.KeepPending(requests.PendingFile{Save: func([]requests.Pending) error { return nil }, Persistent: func() bool { return true }})
+		r.requests.KeepPending(commands.PendingFile{Save: func([]commands.Pending) error { return nil }, Persistent: func() bool { return true }})
 		r.opts.WasOnlyMember = func() bool { return isOnlyMember }
 		r.opts.LockOutage = func(*cluster.Snapshot) error {
 			if p.isOffline.Load() {
@@ -52,14 +52,14 @@ func (p *groupPlay) beforeRequest(do func()) {
 	p.stage.beforeDo = func(int) { do() }
 }
 
-func (p *groupPlay) command(c requests.Command) {
+func (p *groupPlay) command(c commands.Command) {
 	if _, err := p.Execute(p.stage.t.Context(), c); err != nil {
 		p.stage.t.Error(err)
 	}
 }
 
 func TestAutoModeDuringLockOutage(t *testing.T) {
-	pause := requests.Command{Action: requests.Pause}
+	pause := commands.Command{Action: commands.Pause}
 	outage := func(p *groupPlay) { p.setOutage(io.EOF) }
 	for name, c := range map[string]struct {
 		isOnlyMember bool
@@ -75,16 +75,16 @@ func TestAutoModeDuringLockOutage(t *testing.T) {
 			outage(p)
 		}, Paused},
 		"pause runs out": {true, func(p *groupPlay) {
-			p.command(requests.Command{Action: requests.Pause, For: 2 * time.Minute})
+			p.command(commands.Command{Action: commands.Pause, For: 2 * time.Minute})
 			outage(p)
 		}, ""},
 		"excluded meanwhile": {true, func(p *groupPlay) {
 			outage(p)
-			p.command(requests.Command{Action: requests.Exclude, For: time.Hour})
+			p.command(commands.Command{Action: commands.Exclude, For: time.Hour})
 		}, Excluded},
 		"maintenance in the state file": {true, func(p *groupPlay) {
 			outage(p)
-			p.requests.Restore(requests.State{Maintenance: map[string]requests.Entry{"0": {Since: time.Now(), Until: time.Now().Add(time.Hour)}}})
+			p.requests.Restore(commands.State{Maintenance: map[string]commands.Entry{"0": {Since: time.Now(), Until: time.Now().Add(time.Hour)}}})
 		}, ReplicaUnavailable},
 		"paused just before the request": {true, func(p *groupPlay) {
 			outage(p)
@@ -94,7 +94,7 @@ func TestAutoModeDuringLockOutage(t *testing.T) {
 			outage(p)
 			p.beforeRequest(func() {
 				p.setOutage(nil)
-				_, _ = requests.NewManager(p.group.store(), nil, nil).Execute(p.stage.t.Context(), pause)
+				_, _ = commands.NewManager(p.group.store(), nil, nil).Execute(p.stage.t.Context(), pause)
 			})
 		}, Paused},
 	} {
@@ -143,11 +143,11 @@ func TestManualElectionWithoutLock(t *testing.T) {
 		"below min ISR":     {true, nil},
 		"offline":           {true, io.EOF},
 		"unreachable":       {false, io.EOF},
-		"retired ZooKeeper": {false, requests.ErrRetiredStore},
+		"retired ZooKeeper": {false, commands.ErrRetiredStore},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			p := startInGroup(t, config.ModeOff, name == "offline")
-			p.command(requests.Command{Action: requests.Pause})
+			p.command(commands.Command{Action: commands.Pause})
 			p.isOffline.Store(c.isOffline)
 			p.group.setBroken(c.err)
 			time.Sleep(5 * time.Minute)
@@ -187,7 +187,7 @@ func TestManualElectionObeysLockThatRefuses(t *testing.T) {
 
 // An instance without --state.share has its own state, which an outage of the lock does not affect.
 func TestOwnStateNeedsNoFallback(t *testing.T) {
-	if m := requests.NewManager(newStore(), nil, nil); m.Fallback() != m {
+	if m := commands.NewManager(newStore(), nil, nil); m.Fallback() != m {
 		t.Error("elections would not be saved")
 	}
 }

@@ -4,29 +4,29 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 func TestMaintenanceBlocksItsBroker(t *testing.T) {
-	open := requests.State{Maintenance: map[string]requests.Entry{"0": {Since: t0, Until: t0.Add(time.Hour)}}}
-	done := requests.State{Finished: map[string]requests.Entry{"0": {Since: t0, Done: t0}}}
+	open := commands.State{Maintenance: map[string]commands.Entry{"0": {Since: t0, Until: t0.Add(time.Hour)}}}
+	done := commands.State{Finished: map[string]commands.Entry{"0": {Since: t0, Done: t0}}}
 	for name, test := range map[string]struct {
-		stored    requests.State
-		polled    requests.State
+		stored    commands.State
+		polled    commands.State
 		isBlocked bool
 	}{
 		"announced":            {stored: open, isBlocked: true},
 		"done since the poll":  {stored: done, polled: open, isBlocked: true},
 		"done before the poll": {stored: done, polled: done},
-		"done long ago":        {stored: requests.State{Finished: map[string]requests.Entry{"0": {Done: t0.Add(-time.Hour)}}}},
-		"expired":              {stored: requests.State{Maintenance: map[string]requests.Entry{"0": {Until: t0}}}},
+		"done long ago":        {stored: commands.State{Finished: map[string]commands.Entry{"0": {Done: t0.Add(-time.Hour)}}}},
+		"expired":              {stored: commands.State{Maintenance: map[string]commands.Entry{"0": {Until: t0}}}},
 	} {
 		isBlocked := func(toElect int, m *Manual) bool {
 			c := newScene(3, toElect)
 			c.memory.State = test.stored
 			c.policy.Manual = m
-			c.amend = func(s *cluster.Snapshot) { requests.AddPlannedWork(s, test.polled) }
+			c.amend = func(s *cluster.Snapshot) { commands.AddPlannedWork(s, test.polled) }
 			return len(c.decide().Waiting) > 0
 		}
 		if isBlocked(4, nil) != test.isBlocked || isBlocked(0, &Manual{Broker: new(int32(0)), AwaitsProof: true}) != test.isBlocked {

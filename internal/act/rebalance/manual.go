@@ -6,19 +6,19 @@ import (
 	"runtime/debug"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 // Execute executes a command and returns its result in words.
-func (r *Runner) Execute(ctx context.Context, c requests.Command) (result string, err error) {
+func (r *Runner) Execute(ctx context.Context, c commands.Command) (result string, err error) {
 	result, err = r.requests.Execute(ctx, c)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if err != nil || !requests.AddsEntry(c) {
+	if err != nil || !commands.AddsEntry(c) {
 		return result, err
 	}
-	if c.Action == requests.Exclude && r.last != nil && r.last.Broker(c.Broker) == nil {
+	if c.Action == commands.Exclude && r.last != nil && r.last.Broker(c.Broker) == nil {
 		result += fmt.Sprintf("; warning: no broker %d is known in this cluster", c.Broker)
 	}
 	if !isBalancerOff(r.last) {
@@ -29,7 +29,7 @@ func (r *Runner) Execute(ctx context.Context, c requests.Command) (result string
 
 // HasExcluded reports whether somebody has excluded a broker from elections.
 func (r *Runner) HasExcluded(broker int32) bool {
-	return requests.HasExcluded(r.requests.Known(), broker, time.Now())
+	return commands.HasExcluded(r.requests.Known(), broker, time.Now())
 }
 
 // CheckPause returns an error if elections are paused, or if that is unknown. It reads the stored state, which
@@ -39,7 +39,7 @@ func (r *Runner) CheckPause(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("read whether elections are paused: %w", err)
 	}
-	if requests.IsActive(state.Paused, time.Now()) {
+	if commands.IsActive(state.Paused, time.Now()) {
 		return fmt.Errorf("%w %s", cluster.ErrPaused, state.Paused)
 	}
 	return nil

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
@@ -117,7 +117,7 @@ func (m *model) play() {
 // recover ends most faults and waits until leadership has returned.
 func (m *model) recover() {
 	m.w.calmDown()
-	m.update(func(s *requests.State) {
+	m.update(func(s *commands.State) {
 		s.Paused = nil
 		s.Excluded = nil
 	})
@@ -150,14 +150,14 @@ func (m *model) stuck() bool {
 	return false
 }
 
-func (m *model) state() (s requests.State) {
+func (m *model) state() (s commands.State) {
 	if err := json.Unmarshal(m.stored, &s); err != nil {
 		panic(err)
 	}
 	return s
 }
 
-func (m *model) update(change func(s *requests.State)) {
+func (m *model) update(change func(s *commands.State)) {
 	s := m.state()
 	change(&s)
 	m.stored, _ = json.Marshal(s)
@@ -168,10 +168,10 @@ func (m *model) people() {
 	w := m.w
 	if w.chance(0.003) {
 		m.paused = !m.paused
-		m.update(func(s *requests.State) {
+		m.update(func(s *commands.State) {
 			s.Paused = nil
 			if m.paused {
-				s.Paused = &requests.Entry{Since: m.now()}
+				s.Paused = &commands.Entry{Since: m.now()}
 			}
 		})
 	}
@@ -179,11 +179,11 @@ func (m *model) people() {
 		id := w.anyBroker().id
 		until := m.now().Add(30 * time.Minute)
 		m.excluded[id] = until
-		m.update(func(s *requests.State) {
+		m.update(func(s *commands.State) {
 			if s.Excluded == nil {
-				s.Excluded = map[int32]requests.Entry{}
+				s.Excluded = map[int32]commands.Entry{}
 			}
-			s.Excluded[id] = requests.Entry{Until: until}
+			s.Excluded[id] = commands.Entry{Until: until}
 		})
 	}
 	if w.chance(0.002) {
@@ -272,10 +272,10 @@ func (m *model) decide(id int, i *instance) {
 		}
 		m.elected[c.Preferred] = append(m.elected[c.Preferred], c.Partition)
 	}
-	m.update(func(s *requests.State) {
+	m.update(func(s *commands.State) {
 		s.LastElection = m.now()
 		for _, c := range plan {
-			requests.AddElected(s, c.Preferred, c.Partition)
+			commands.AddElected(s, c.Preferred, c.Partition)
 		}
 	})
 }
@@ -283,7 +283,7 @@ func (m *model) decide(id int, i *instance) {
 // noteLosses is the oracle's own version of State.observe.
 func (m *model) noteLosses() {
 	for broker, all := range m.elected {
-		sample := all[max(len(all)-requests.MaxSample, 0):]
+		sample := all[max(len(all)-commands.MaxSample, 0):]
 		gone := 0
 		for _, at := range sample {
 			if p := m.partition(at); p != nil && p.replicas[0] == broker && p.leader != broker {

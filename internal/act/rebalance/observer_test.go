@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -72,7 +72,7 @@ func TestSeedFromRegistrations(t *testing.T) {
 	if d := s.decide(); len(d.Plan()) != 4 {
 		t.Errorf("after: %+v", d)
 	}
-	r := NewRunner(Options{Journal: NewJournal(nil, nil)}, requests.NewManager(nil, nil, nil))
+	r := NewRunner(Options{Journal: NewJournal(nil, nil)}, commands.NewManager(nil, nil, nil))
 	r.Observe(s.snapshot(s.now))
 	r.Observe(&cluster.Snapshot{}) // unreadable
 	r.SeedFromRegistrations()

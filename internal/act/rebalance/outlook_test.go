@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/run/config"
@@ -35,7 +35,7 @@ func stepIDs(parts ...advice.Advice) (ids []advice.ID) {
 
 func TestOutlook(t *testing.T) {
 	await := []advice.ID{"await election"}
-	paused := func(c *scene) { c.memory.State.Paused = &requests.Entry{Since: t0} }
+	paused := func(c *scene) { c.memory.State.Paused = &commands.Entry{Since: t0} }
 	readOnly := amend(func(s *cluster.Snapshot) { s.Permissions = &cluster.Permissions{Describe: true} })
 	oneOfTwo := both(troubled(0), func(c *scene) { c.topics[2].Partitions[0].Leader = 3 })
 	excluded := func(c *scene) { c.policy.ExcludeBrokers = []int{0} }
@@ -90,10 +90,10 @@ func TestOutlookOfStandby(t *testing.T) {
 		r := NewRunner(Options{
 			Policy: quick(config.ModeAuto), Lock: &member{agreed: shared, self: "b"},
 			Journal: NewJournal(nil, nil), Log: slog.New(slog.DiscardHandler),
-		}, requests.NewManager(shared.store(), nil, nil))
+		}, commands.NewManager(shared.store(), nil, nil))
 		r.Observe(g.snapshot())
 		r.turn(t.Context())
-		if _, err := r.Execute(t.Context(), requests.Command{Action: requests.Pause}); err != nil {
+		if _, err := r.Execute(t.Context(), commands.Command{Action: commands.Pause}); err != nil {
 			t.Fatal(err)
 		}
 		if o := OutlookOf(r, g.snapshot()); !slices.Equal(stepIDs(o.Advice), stepIDs(askAndResume, awaitSettling)) {

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance/reorder"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -155,7 +155,7 @@ func (e *evaluation) isUnregistered(b *cluster.Broker) bool {
 }
 
 func (e *evaluation) isBrokerExcluded(broker int32) bool {
-	return slices.Contains(e.p.ExcludeBrokers, int(broker)) || requests.HasExcluded(e.m.State, broker, e.now)
+	return slices.Contains(e.p.ExcludeBrokers, int(broker)) || commands.HasExcluded(e.m.State, broker, e.now)
 }
 
 // exclusionsIn returns a function that reports whether a broker must not be elected in a topic.

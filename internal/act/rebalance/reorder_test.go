@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
@@ -71,7 +71,7 @@ func (s *skewed) plan(m Manual) Decision {
 	return s.Plan(s.stage.t.Context(), m)
 }
 
-func (s *skewed) execute(c requests.Command) {
+func (s *skewed) execute(c commands.Command) {
 	if _, err := s.Execute(s.stage.t.Context(), c); err != nil {
 		s.stage.t.Fatal(err)
 	}
@@ -113,13 +113,13 @@ func TestReorder(t *testing.T) {
 		s.expectEven(t)
 	})
 	onSkewed(t, "a pause between reordering and electing", func(t *testing.T, s *skewed) {
-		s.afterRequest = func([]cluster.Move) { s.execute(requests.Command{Action: requests.Pause}) }
+		s.afterRequest = func([]cluster.Move) { s.execute(commands.Command{Action: commands.Pause}) }
 		run, err := s.carryOut(s.plan(Manual{}))
 		if err != nil || run.Result == Success || run.Reordered != 4 || len(s.stage.asks()) > 0 || len(s.journal.Runs()) != 1 {
 			t.Fatalf("%+v, %v", run, err)
 		}
 		s.afterRequest = func([]cluster.Move) {}
-		s.execute(requests.Command{Action: requests.Resume})
+		s.execute(commands.Command{Action: commands.Resume})
 		s.expectEven(t)
 	})
 }
@@ -151,7 +151,7 @@ func TestReorderScope(t *testing.T) {
 		}, map[int32]int{0: 9, 1: 12, 2: 9}},
 		"exclude_brokers": {func(s *skewed, _ *Manual) { s.opts.Policy.ExcludeBrokers = []int{2} }, map[int32]int{0: 9, 1: 9}},
 		"an exclusion, even with --force": {func(s *skewed, m *Manual) {
-			s.execute(requests.Command{Action: requests.Exclude, Broker: 1, For: time.Hour})
+			s.execute(commands.Command{Action: commands.Exclude, Broker: 1, For: time.Hour})
 			m.Force = true
 		}, map[int32]int{0: 9, 2: 9}},
 	} {
@@ -185,7 +185,7 @@ func TestReorderIsBlocked(t *testing.T) {
 		obstruct    func(*skewed)
 		isSkippable bool
 	}{
-		"a pause":               {obstruct: func(s *skewed) { s.execute(requests.Command{Action: requests.Pause}) }},
+		"a pause":               {obstruct: func(s *skewed) { s.execute(commands.Command{Action: commands.Pause}) }},
 		"a reassignment":        {obstruct: amend(func(s *cluster.Snapshot) { s.Summary.Reassigning = 1 })},
 		"unknown reassignments": {obstruct: amend(func(s *cluster.Snapshot) { s.Summary.ReassignmentsKnown = false })},
 		"Kafka 2.3":             {obstruct: amend(func(s *cluster.Snapshot) { s.Release = "2.3" })},

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
@@ -232,7 +232,7 @@ func (e *evaluation) notLeader(*Candidate) (string, time.Time) { return e.m.NotL
 
 func (e *evaluation) paused(*Candidate) (string, time.Time) {
 	p := e.m.State.Paused
-	if !requests.IsActive(p, e.now) {
+	if !commands.IsActive(p, e.now) {
 		return "", time.Time{}
 	}
 	return "paused " + p.String(), p.Until
@@ -305,9 +305,9 @@ func (e *evaluation) whyInMaintenance(broker int32) string {
 	node := cluster.NodeName(broker)
 	entry, found := e.m.State.Maintenance[node]
 	switch {
-	case requests.MissesDone(e.s, &e.m.State, node):
+	case commands.MissesDone(e.s, &e.m.State, node):
 		return fmt.Sprintf("broker %d has not been polled since its maintenance ended", broker)
-	case !found || !requests.IsActive(&entry, e.now):
+	case !found || !commands.IsActive(&entry, e.now):
 		return ""
 	case entry.HeldSince.IsZero():
 		return fmt.Sprintf("broker %d is in maintenance until it has restarted and is in sync, or until %s; "+
@@ -334,7 +334,7 @@ func (e *evaluation) excluded(c *Candidate) (string, time.Time) {
 	if e.p.Manual.waived().ExcludedBrokers {
 		broker = cluster.NoLeader
 	}
-	if x, ok := e.m.State.Excluded[broker]; ok && requests.IsActive(&x, e.now) {
+	if x, ok := e.m.State.Excluded[broker]; ok && commands.IsActive(&x, e.now) {
 		return fmt.Sprintf("broker %d is excluded %s", c.Preferred, x), x.Until
 	}
 	if e.p.Excludes(c.Topic, broker) {
@@ -380,7 +380,7 @@ func (e *evaluation) unsettled(c *Candidate) (string, time.Time) {
 
 func (e *evaluation) backoff(c *Candidate) (string, time.Time) {
 	isOrderly := func(at time.Time) bool { return cluster.InOrderlyRestart(e.s, cluster.NodeName(c.Preferred), at) }
-	losses := slices.DeleteFunc(requests.RecentLosses(&e.m.State, c.Preferred, e.now), isOrderly)
+	losses := slices.DeleteFunc(commands.RecentLosses(&e.m.State, c.Preferred, e.now), isOrderly)
 	until := backoffEnd(losses, e.p.Settle, e.now)
 	if !e.now.Before(until) {
 		return "", time.Time{}

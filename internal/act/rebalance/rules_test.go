@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
@@ -108,11 +108,11 @@ func TestRules(t *testing.T) {
 		return amend(func(s *cluster.Snapshot) { s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Mode: mode}}} })
 	}
 	pause := func(d time.Duration) change {
-		return func(c *scene) { c.memory.State.Paused = &requests.Entry{Since: t0, Until: t0.Add(c.now + d)} }
+		return func(c *scene) { c.memory.State.Paused = &commands.Entry{Since: t0, Until: t0.Add(c.now + d)} }
 	}
 	exclude := func(d time.Duration) change {
 		return func(c *scene) {
-			c.memory.State.Excluded = map[int32]requests.Entry{0: {Since: t0, Until: t0.Add(c.now + d)}}
+			c.memory.State.Excluded = map[int32]commands.Entry{0: {Since: t0, Until: t0.Add(c.now + d)}}
 		}
 	}
 	partition := func(f func(p *cluster.Partition)) change {
@@ -140,7 +140,7 @@ func TestRules(t *testing.T) {
 		"unconfirmed controller": {MetadataUnavailable, amend(func(s *cluster.Snapshot) { s.Unconfirmed = true }), nothing},
 		"another instance":       {NotLeader, func(c *scene) { c.memory.NotLeader = "b" }, nothing},
 		"pause":                  {Paused, pause(time.Second), pause(0)},
-		"endless pause":          {Paused, func(c *scene) { c.memory.State.Paused = &requests.Entry{Since: t0} }, nothing},
+		"endless pause":          {Paused, func(c *scene) { c.memory.State.Paused = &commands.Entry{Since: t0} }, nothing},
 		"no ALTER": {
 			Unauthorized,
 			amend(func(s *cluster.Snapshot) { s.Permissions = &cluster.Permissions{Describe: true} }),
@@ -262,7 +262,7 @@ func TestInternalTopicsWait(t *testing.T) {
 func TestManualPlan(t *testing.T) {
 	zero := int32(0)
 	one := int32(1)
-	paused := func(c *scene) { c.memory.State.Paused = &requests.Entry{Since: t0} }
+	paused := func(c *scene) { c.memory.State.Paused = &commands.Entry{Since: t0} }
 	for name, tt := range map[string]struct {
 		manual Manual
 		change change

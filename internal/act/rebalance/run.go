@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
@@ -186,7 +186,7 @@ func (w *run) acquire(ctx context.Context) error {
 	if err == nil && !acting {
 		return fmt.Errorf("%w: %s", ErrRunning, holder)
 	}
-	return requests.MarkUnavailable(err)
+	return commands.MarkUnavailable(err)
 }
 
 var (
@@ -267,7 +267,7 @@ func (w *run) remaining(d Decision, s *cluster.Snapshot) error {
 }
 
 // begin saves that a batch is elected, unless the state has changed since the decision.
-func (w *run) begin(ctx context.Context, d Decision) (requests.State, error) {
+func (w *run) begin(ctx context.Context, d Decision) (commands.State, error) {
 	ctx, cancel := context.WithTimeout(ctx, coordinatorTimeout)
 	defer cancel()
 	state, err := w.requestsFor(w.policy).Load(ctx)

@@ -1,7 +1,7 @@
 // Package rebalance elects preferred leaders when that is safe.
 //
 // [Decide] applies the rules to a snapshot. It is a pure function: what earlier snapshots
-// showed is in the [Observer], and what outlives a process is in the [requests.State]. A [Runner]
+// showed is in the [Observer], and what outlives a process is in the [commands.State]. A [Runner]
 // decides after every poll. It elects in batches, decides again before each of them, and reads
 // the leaders afterwards, since a response to an election proves nothing.
 package rebalance
@@ -16,7 +16,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
@@ -74,9 +74,9 @@ type Options struct {
 	// only instance when it last used the lock. Both are nil unless the lock is a Kafka group.
 	LockOutage    func(s *cluster.Snapshot) error
 	WasOnlyMember func() bool
-	// Store, Maintenance and Record are for [requests.NewManager]. The runner does not read them.
-	Store       *requests.Store
-	Maintenance map[string]requests.Entry
+	// Store, Maintenance and Record are for [commands.NewManager]. The runner does not read them.
+	Store       *commands.Store
+	Maintenance map[string]commands.Entry
 	// Record adds an event to the history. It is called repeatedly with the same event, and may be nil.
 	Record func(at time.Time, text string)
 }
@@ -87,7 +87,7 @@ type Runner struct {
 	Journal *Journal // must not be changed after Serve was called
 
 	opts     Options
-	requests *requests.Manager
+	requests *commands.Manager
 	log      *slog.Logger
 	polled   chan struct{}   // there is a new snapshot
 	idle     chan struct{}   // contains a token unless a run is in progress
@@ -107,7 +107,7 @@ type Runner struct {
 }
 
 // NewRunner returns a runner that obeys the requests of a manager. It does nothing until Serve is called.
-func NewRunner(opts Options, manager *requests.Manager) *Runner {
+func NewRunner(opts Options, manager *commands.Manager) *Runner {
 	r := &Runner{
 		Journal:  opts.Journal,
 		opts:     opts,
@@ -337,7 +337,7 @@ func (r *Runner) release(ctx context.Context) {
 
 // state loads the state, and removes the maintenance that has ended. The leader adds the running instances, and the
 // brokers that have lost leadership again.
-func (r *Runner) state(ctx context.Context, manager *requests.Manager) (requests.State, error) {
+func (r *Runner) state(ctx context.Context, manager *commands.Manager) (commands.State, error) {
 	r.mu.Lock()
 	s := r.last
 	leader := r.status.Leader

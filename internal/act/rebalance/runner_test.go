@@ -15,7 +15,7 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/go-zookeeper/zk"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
 	"github.com/evenkeel/evenkeel/internal/run/config"
@@ -389,7 +389,7 @@ func TestPauseDuringRun(t *testing.T) {
 				g := newStage(t, 120)
 				var r *play
 				pause := func() {
-					if _, err := r.Execute(t.Context(), requests.Command{Action: requests.Pause}); err != nil {
+					if _, err := r.Execute(t.Context(), commands.Command{Action: commands.Pause}); err != nil {
 						t.Error(err)
 					}
 				}
@@ -417,7 +417,7 @@ func TestPauseDuringRun(t *testing.T) {
 				if n := len(g.asks()); n != 1 || r.Status().Decision.Blocked.Reason != Paused {
 					t.Errorf("%d batches; %+v", n, r.Status().Decision)
 				}
-				if _, err := r.Execute(t.Context(), requests.Command{Action: requests.Resume}); err != nil {
+				if _, err := r.Execute(t.Context(), commands.Command{Action: commands.Resume}); err != nil {
 					t.Error(err)
 				}
 				time.Sleep(time.Minute)
@@ -432,12 +432,12 @@ func TestPauseDuringRun(t *testing.T) {
 
 // Another instance pauses elections after this one has decided on a batch.
 func TestPauseAfterDecision(t *testing.T) {
-	store := requests.NewManager(newStore(), nil, nil)
+	store := commands.NewManager(newStore(), nil, nil)
 	decided, err := store.Load(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := store.Execute(t.Context(), requests.Command{Action: requests.Pause}); err != nil {
+	if _, err := store.Execute(t.Context(), commands.Command{Action: commands.Pause}); err != nil {
 		t.Fatal(err)
 	}
 	w := &run{Runner: &Runner{requests: store}}
@@ -450,7 +450,7 @@ func TestExclude(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newStage(t, 10)
 		r := g.start(quick(config.ModeAuto), nil, newStore(), NewJournal(nil, nil))
-		if _, err := r.Execute(t.Context(), requests.Command{Action: requests.Exclude, For: 20 * time.Minute}); err != nil {
+		if _, err := r.Execute(t.Context(), commands.Command{Action: commands.Exclude, For: 20 * time.Minute}); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(19 * time.Minute)
@@ -472,7 +472,7 @@ func TestExpiredPause(t *testing.T) {
 		g := newStage(t, 10)
 		g.balance(true)
 		r := g.start(quick(config.ModeAuto), nil, newStore(), NewJournal(nil, nil))
-		if _, err := r.Execute(t.Context(), requests.Command{Action: requests.Pause, For: time.Minute}); err != nil {
+		if _, err := r.Execute(t.Context(), commands.Command{Action: commands.Pause, For: time.Minute}); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(2 * time.Minute)
@@ -535,7 +535,7 @@ func TestHasExcluded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newStage(t, 10)
 		e := newAgreed()
-		if _, err := requests.NewManager(e.store(), nil, nil).Execute(t.Context(), requests.Command{Action: requests.Exclude, For: time.Hour}); err != nil {
+		if _, err := commands.NewManager(e.store(), nil, nil).Execute(t.Context(), commands.Command{Action: commands.Exclude, For: time.Hour}); err != nil {
 			t.Fatal(err)
 		}
 		g.amend = func(s *cluster.Snapshot) { s.History.ImbalanceSince = s.Started }
@@ -713,19 +713,19 @@ func (m *flakyMember) Holds(ctx context.Context) error {
 
 // TestTroubles checks that all leaders return in one run, whatever goes wrong meanwhile.
 func TestTroubles(t *testing.T) {
-	for name, prepare := range map[string]func(g *stage) (Locker, *requests.Store){
-		"the clock was set back": func(*stage) (Locker, *requests.Store) {
-			return nil, requests.NewLocalStore(requests.State{LastElection: time.Now().Add(time.Hour)}, nil)
+	for name, prepare := range map[string]func(g *stage) (Locker, *commands.Store){
+		"the clock was set back": func(*stage) (Locker, *commands.Store) {
+			return nil, commands.NewLocalStore(commands.State{LastElection: time.Now().Add(time.Hour)}, nil)
 		},
-		"the disk is full": func(*stage) (Locker, *requests.Store) {
-			return nil, requests.NewLocalStore(requests.State{}, func(requests.State) error { return errors.New("disk is full") })
+		"the disk is full": func(*stage) (Locker, *commands.Store) {
+			return nil, commands.NewLocalStore(commands.State{}, func(commands.State) error { return errors.New("disk is full") })
 		},
-		"the store is slow": func(*stage) (Locker, *requests.Store) { return nil, &requests.Store{Data: slowAgreed{newAgreed()}} },
-		"a batch is not sent": func(*stage) (Locker, *requests.Store) {
+		"the store is slow": func(*stage) (Locker, *commands.Store) { return nil, &commands.Store{Data: slowAgreed{newAgreed()}} },
+		"a batch is not sent": func(*stage) (Locker, *commands.Store) {
 			e := newAgreed()
 			return &flakyMember{member: &member{agreed: e, self: "a"}}, e.store()
 		},
-		"a panic": func(g *stage) (Locker, *requests.Store) {
+		"a panic": func(g *stage) (Locker, *commands.Store) {
 			g.beforeDo = func(int) {
 				g.beforeDo = nil
 				panic("odd")

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
 	"github.com/evenkeel/evenkeel/internal/run/config"
@@ -179,7 +179,7 @@ func quick(mode config.Mode) Policy {
 }
 
 // start has a runner serve, and polls each 15 s, until it is stopped or the test ends.
-func (g *stage) start(p Policy, lock Locker, store *requests.Store, journal *Journal) *play {
+func (g *stage) start(p Policy, lock Locker, store *commands.Store, journal *Journal) *play {
 	out := &play{stage: g, log: &strings.Builder{}, journal: journal}
 	record := func(at time.Time, text string) {
 		if out.opts.Record != nil {
@@ -197,7 +197,7 @@ func (g *stage) start(p Policy, lock Locker, store *requests.Store, journal *Jou
 			out.Observe(s)
 			return s, ctx.Err()
 		},
-	}, requests.NewManager(store, nil, record))
+	}, commands.NewManager(store, nil, record))
 	if g.prepare != nil {
 		g.prepare(out.Runner)
 	}
@@ -221,7 +221,7 @@ func (g *stage) start(p Policy, lock Locker, store *requests.Store, journal *Jou
 	return out
 }
 
-func newStore() *requests.Store { return requests.NewLocalStore(requests.State{}, nil) }
+func newStore() *commands.Store { return commands.NewLocalStore(commands.State{}, nil) }
 
 // agreed is a lock and a place that several runners share.
 type agreed struct {
@@ -251,7 +251,7 @@ func (e *agreed) Store(_ context.Context, data []byte, version int32) (int32, er
 	return e.version, nil
 }
 
-func (e *agreed) store() *requests.Store { return &requests.Store{Data: e} }
+func (e *agreed) store() *commands.Store { return &commands.Store{Data: e} }
 
 func (e *agreed) setBroken(err error) {
 	e.mu.Lock()

@@ -7,7 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
@@ -21,8 +21,8 @@ type Status struct {
 	Running    bool
 	Runs       map[Result]int          // since the process started
 	Partitions map[PartitionResult]int // since the process started
-	Paused     *requests.Entry
-	Excluded   map[int32]requests.Entry
+	Paused     *commands.Entry
+	Excluded   map[int32]commands.Entry
 }
 
 // Status returns the current state. What the decision refers to must not be changed.

@@ -7,12 +7,12 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 func TestBlockedMetrics(t *testing.T) {
-	r := NewRunner(Options{Policy: standardPolicy(), Journal: NewJournal(nil, nil)}, requests.NewManager(nil, nil, nil))
+	r := NewRunner(Options{Policy: standardPolicy(), Journal: NewJournal(nil, nil)}, commands.NewManager(nil, nil, nil))
 	r.status.Mode = config.ModeAuto
 	r.status.Decision = Decision{
 		At:      time.Now(),

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
@@ -101,7 +101,7 @@ func (r *Runner) resolveRuns(s *cluster.Snapshot, isLastChance bool) {
 	r.requests.Record(events)
 }
 
-func (j *Journal) resolveRuns(s *cluster.Snapshot, isLastChance bool) (events []requests.Event, hasChanged bool) {
+func (j *Journal) resolveRuns(s *cluster.Snapshot, isLastChance bool) (events []commands.Event, hasChanged bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	for i, run := range j.runs {
@@ -131,7 +131,7 @@ func (j *Journal) resolveRuns(s *cluster.Snapshot, isLastChance bool) (events []
 
 // resolve returns a run without unknown outcomes, and the events that it adds. It is complete if all requests have
 // had their effect. Partitions that no longer exist do not count.
-func resolve(run Run, s *cluster.Snapshot) (resolved Run, events []requests.Event, isComplete bool) {
+func resolve(run Run, s *cluster.Snapshot) (resolved Run, events []commands.Event, isComplete bool) {
 	metadata, _ := s.Metadata.Get()
 	isComplete = true
 	reordered := 0

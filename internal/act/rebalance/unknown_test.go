@@ -12,7 +12,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
@@ -34,11 +34,11 @@ func (s *skewed) changed() (reordered, elected int) {
 
 // recordHistory returns a function that adds up the partitions in the history.
 func recordHistory(r *Runner) func() (reordered, elected int) {
-	events := map[requests.Event]bool{}
+	events := map[commands.Event]bool{}
 	r.opts.Record = func(at time.Time, text string) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		events[requests.Event{At: at.UTC(), Text: text}] = true
+		events[commands.Event{At: at.UTC(), Text: text}] = true
 	}
 	return func() (reordered, elected int) {
 		r.mu.Lock()

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/util/timeouts"
@@ -64,13 +64,13 @@ func (w *run) recordChanges(ctx context.Context, restored []Candidate) {
 	w.saveProgress(nil, nil)
 	ctx, cancel := context.WithTimeout(ctx, coordinatorTimeout)
 	defer cancel()
-	_, err := w.requestsFor(w.policy).Update(ctx, func(s *requests.State) error {
+	_, err := w.requestsFor(w.policy).Update(ctx, func(s *commands.State) error {
 		s.LastElection = time.Now()
 		for _, e := range events {
-			requests.AddEvent(s, e)
+			commands.AddEvent(s, e)
 		}
 		for _, c := range restored {
-			requests.AddElected(s, c.Preferred, c.Partition)
+			commands.AddElected(s, c.Preferred, c.Partition)
 		}
 		return nil
 	})
@@ -202,9 +202,9 @@ func (w *run) hasTakenEffect(ctx context.Context, batch []Candidate) bool {
 }
 
 // changeEvents returns events such as "evenkeel elected 3 leaders on broker 2".
-func changeEvents(at time.Time, mode string, reordered int, restored []Candidate) (events []requests.Event) {
+func changeEvents(at time.Time, mode string, reordered int, restored []Candidate) (events []commands.Event) {
 	if reordered > 0 {
-		events = append(events, requests.Event{At: at, Text: "evenkeel reordered the replicas of " + cluster.Plural(reordered, "partition", "partitions")})
+		events = append(events, commands.Event{At: at, Text: "evenkeel reordered the replicas of " + cluster.Plural(reordered, "partition", "partitions")})
 	}
 	if len(restored) == 0 {
 		return events
@@ -217,5 +217,5 @@ func changeEvents(at time.Time, mode string, reordered int, restored []Candidate
 	if mode == ModeManual {
 		text += " (manual election)"
 	}
-	return append(events, requests.Event{At: at, Text: text})
+	return append(events, commands.Event{At: at, Text: text})
 }

@@ -26,7 +26,7 @@ import (
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/state"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -172,7 +172,7 @@ func Run(args []string) int {
 	case "accept":
 		return printResult(report.Accept(ctx, cfg, o.command.cluster, currentUser(), log))
 	case "pause", "resume", "exclude":
-		return runCommand(ctx, cfg, &o.command, requests.Action(command), log)
+		return runCommand(ctx, cfg, &o.command, commands.Action(command), log)
 	}
 	return runServe(ctx, cfg, load, &o)
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/evenkeel/evenkeel/exporter/report"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -115,29 +115,29 @@ func runElect(ctx context.Context, cfg *config.Config, o *options, log *slog.Log
 }
 
 type commandFlags struct {
-	requests.Command
+	commands.Command
 	cluster string
 	broker  *int32
 }
 
 func (f *commandFlags) add(app *kingpin.Application) {
-	add := func(action requests.Action, help string) *kingpin.CmdClause {
+	add := func(action commands.Action, help string) *kingpin.CmdClause {
 		cmd := app.Command(string(action), help)
 		cmd.Flag("cluster", "Cluster. Required if the configuration has several.").StringVar(&f.cluster)
 		return cmd
 	}
-	pause := add(requests.Pause, "Pause preferred-leader elections.")
+	pause := add(commands.Pause, "Pause preferred-leader elections.")
 	durationVar(pause.Flag("for", "Duration, such as 2h. Default: until evenkeel resume."), &f.For)
 	pause.Flag("reason", "Reason to show to other operators.").StringVar(&f.Reason)
-	add(requests.Resume, "Resume preferred-leader elections.")
-	exclude := add(requests.Exclude, "Exclude a broker from preferred-leader elections.")
+	add(commands.Resume, "Resume preferred-leader elections.")
+	exclude := add(commands.Exclude, "Exclude a broker from preferred-leader elections.")
 	exclude.Arg("broker", "Broker ID.").Required().SetValue(&flagValue[*int32]{to: &f.broker, parse: parseBrokerID})
 	durationVar(exclude.Flag("for", "Duration, such as 4h; 0s ends the exclusion.").Required(), &f.For)
 	exclude.Flag("reason", "Reason to show to other operators.").StringVar(&f.Reason)
 	add("accept", "Accept a cluster that was replaced on purpose, or to which the configured addresses now lead.")
 }
 
-func runCommand(ctx context.Context, cfg *config.Config, f *commandFlags, action requests.Action, log *slog.Logger) int {
+func runCommand(ctx context.Context, cfg *config.Config, f *commandFlags, action commands.Action, log *slog.Logger) int {
 	command := f.Command
 	command.Action = action
 	command.By = currentUser()

@@ -9,7 +9,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/evenkeel/evenkeel/exporter/report"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -38,7 +38,7 @@ func (o *maintenanceFlags) validate(*kingpin.ParseContext) error {
 		return nil
 	case !o.hasFor && os.Getenv("EVENKEEL_FOR") == "":
 		return errNoDuration
-	case o.For > requests.MaxMaintenance:
+	case o.For > commands.MaxMaintenance:
 		return errLongMaintenance
 	case o.Hold && o.For == 0:
 		return errEmptyHold

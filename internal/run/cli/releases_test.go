@@ -22,7 +22,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter"
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/state"
-	"github.com/evenkeel/evenkeel/internal/act/requests"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/run/config"
@@ -224,7 +224,7 @@ func addedType(t reflect.Type, name string) string {
 }
 
 func (r release) checkElectionState(name string) {
-	var s requests.State
+	var s commands.State
 	if err := json.Unmarshal(r.read(name), &s); err != nil {
 		r.Fatal(err)
 	}

@@ -1,11 +1,11 @@
-// Package requests holds what operators have asked for: pauses, exclusions and maintenance.
+// Package commands holds what operators have asked for: pauses, exclusions and maintenance.
 //
 // Each [Entry] has an ID. A command never edits an entry: it ends the old one, and adds a new one. The ID of an ended
 // entry is kept until the entry would have expired, so [Merge] can join the states of two instances without comparing
 // their clocks. Only a [Pending] change is ordered by time, because each instance has its own entry for the same command.
 //
 // Other modules can reach [State], [Entry] and [Store], so operations on them are functions or methods of [Manager].
-package requests
+package commands
 
 import (
 	"context"
