@@ -11,8 +11,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
-	"github.com/evenkeel/evenkeel/internal/report/history"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
+	"github.com/evenkeel/evenkeel/internal/report/recent"
 )
 
 // maxProblemRows limits the series with texts. The worst problems come first.
@@ -36,7 +36,7 @@ var verdictMetrics = []metric{
 		"Number of groups that are stopped, stalled or blocked by a transaction, without unused and quiet ones. Absent if a group could not be checked.",
 		[]string{"shard"},
 		func(v *view, w *metrics.Writer) {
-			if n, known := history.StuckGroups.Read(v.Snapshot); known {
+			if n, known := recent.StuckGroups.Read(v.Snapshot); known {
 				w.Float(n, v.shardLabel())
 			}
 		})),

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/report/history"
+	"github.com/evenkeel/evenkeel/internal/report/recent"
 )
 
 // History contains figures of the last hour, and events of the last 24 hours.
@@ -18,9 +18,9 @@ type History struct {
 	RecordedSince time.Time `json:"recorded_since,omitzero"`
 	// Events holds the events from the last 24 hours, newest first. Only the newest 200 events are kept, so the list
 	// may not go back as far as `recorded_since`.
-	Events []history.Event `json:"events"`
+	Events []recent.Event `json:"events"`
 	// Downtimes holds up to 50 periods in the last 24 hours when evenkeel was not running, newest first.
-	Downtimes []history.Downtime `json:"downtimes"`
+	Downtimes []recent.Downtime `json:"downtimes"`
 }
 
 // Figure is a figure with a value for each time in History.At.
@@ -39,15 +39,15 @@ type Figure struct {
 
 // figures are those in the response, in its order.
 var figures = []struct {
-	history.Figure
+	recent.Figure
 	name, title, unit string
 }{
-	{history.BrokersUp, "brokers_up", "Brokers up", ""},
-	{history.OfflinePartitions, "offline_partitions", "Partitions offline", ""},
-	{history.UnderReplicatedPartitions, "under_replicated_partitions", "Under-replicated partitions", ""},
-	{history.ImbalancePercent, "imbalance_ratio", "Leader imbalance", "%"},
-	{history.LagSeconds, "lag_seconds", "Oldest unread message", "s"},
-	{history.ResponseMillis, "response_seconds", "Slowest broker response", "ms"},
+	{recent.BrokersUp, "brokers_up", "Brokers up", ""},
+	{recent.OfflinePartitions, "offline_partitions", "Partitions offline", ""},
+	{recent.UnderReplicatedPartitions, "under_replicated_partitions", "Under-replicated partitions", ""},
+	{recent.ImbalancePercent, "imbalance_ratio", "Leader imbalance", "%"},
+	{recent.LagSeconds, "lag_seconds", "Oldest unread message", "s"},
+	{recent.ResponseMillis, "response_seconds", "Slowest broker response", "ms"},
 }
 
 // History returns the recent figures and events of a cluster.
@@ -61,8 +61,8 @@ func (h *Handler) History(w http.ResponseWriter, r *http.Request) {
 	out := History{
 		At:            []float64{},
 		RecordedSince: watcher.History.FirstPoll(),
-		Events:        append([]history.Event{}, watcher.History.Events(now)...),
-		Downtimes:     append([]history.Downtime{}, watcher.History.Downtimes(now)...),
+		Events:        append([]recent.Event{}, watcher.History.Events(now)...),
+		Downtimes:     append([]recent.Downtime{}, watcher.History.Downtimes(now)...),
 	}
 	for _, p := range points {
 		out.At = append(out.At, float64(p.At.UnixMilli())/1000)

@@ -11,7 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/report/history"
+	"github.com/evenkeel/evenkeel/internal/report/recent"
 )
 
 // brokerRow is a broker in a table.
@@ -205,7 +205,7 @@ type brokerContent struct {
 	brokerRow
 	Problems []problemCard
 	Impact   []impactList
-	Events   []history.Event
+	Events   []recent.Event
 	// MissingReplicas names the partitions whose replica on this broker is known to be out of sync.
 	MissingReplicas shortList[cluster.PartitionName]
 	// FillingDirs contains the class of each log directory on a disk that has a problem.

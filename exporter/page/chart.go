@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/report/history"
+	"github.com/evenkeel/evenkeel/internal/report/recent"
 )
 
 // The size of a chart in its own units. The page stretches it.
@@ -17,30 +17,30 @@ const (
 	chartTicks  = 5
 )
 
-// minChartSpan is the time that a chart shows at least. It grows to history.Span.
+// minChartSpan is the time that a chart shows at least. It grows to recent.Span.
 const minChartSpan = 4 * time.Minute
 
 // chart is the last hour of a figure. Line and Area are the paths of an SVG. Between two samples
 // the line reaches their lowest and highest value, so that short peaks are visible.
 type chart struct {
 	Line, Area string
-	Top        string          // value at the upper edge; empty if no value is above 0
-	Ticks      []string        // times, evenly spaced
-	Peak       *history.Sample // the worst value
-	Last       *history.Sample // last known value
+	Top        string         // value at the upper edge; empty if no value is above 0
+	Ticks      []string       // times, evenly spaced
+	Peak       *recent.Sample // the worst value
+	Last       *recent.Sample // last known value
 }
 
 // newLagChart draws the highest lag of each step, and ends at the current lag unless that is nil. It draws nothing
 // before since. A sloping line would show values that were never measured.
-func newLagChart(since time.Time, steps []history.Sample, current *int64, now time.Time, maxGap time.Duration) *chart {
+func newLagChart(since time.Time, steps []recent.Sample, current *int64, now time.Time, maxGap time.Duration) *chart {
 	// A step may fall between two polls, so only maxGap decides where the chart has a gap.
-	samples := slices.DeleteFunc(steps, func(s history.Sample) bool { return !s.Known })
+	samples := slices.DeleteFunc(steps, func(s recent.Sample) bool { return !s.Known })
 	if len(samples) > 0 && samples[0].At.Before(since) {
 		samples[0].At = since
 	}
 	if current != nil {
 		lag := float64(*current)
-		samples = append(samples, history.Sample{At: now, Value: history.Value{Last: lag, Min: lag, Max: lag, Known: true}})
+		samples = append(samples, recent.Sample{At: now, Value: recent.Value{Last: lag, Min: lag, Max: lag, Known: true}})
 	}
 	return newChart(samples, now, false, maxGap, formatShort)
 }
@@ -60,7 +60,7 @@ func (s scale) y(v float64) float64 { return chartHeight - 2 - (chartHeight-4)*v
 
 // newChart draws samples, oldest first, as steps. If low is true, the lowest value is the worst.
 // After maxGap without a sample, the value is unknown.
-func newChart(samples []history.Sample, now time.Time, low bool, maxGap time.Duration, format func(float64) string) *chart {
+func newChart(samples []recent.Sample, now time.Time, low bool, maxGap time.Duration, format func(float64) string) *chart {
 	c := &chart{}
 	span := minChartSpan
 	top := 0.0
@@ -70,7 +70,7 @@ func newChart(samples []history.Sample, now time.Time, low bool, maxGap time.Dur
 			continue
 		}
 		if c.Last == nil {
-			span = min(max(span, now.Sub(s.At)), history.Span)
+			span = min(max(span, now.Sub(s.At)), recent.Span)
 		}
 		top = max(top, s.Max)
 		c.Last = s
@@ -89,7 +89,7 @@ func newChart(samples []history.Sample, now time.Time, low bool, maxGap time.Dur
 }
 
 // drawSteps sets the paths.
-func (c *chart) drawSteps(samples []history.Sample, on scale, maxGap time.Duration) {
+func (c *chart) drawSteps(samples []recent.Sample, on scale, maxGap time.Duration) {
 	var line, area strings.Builder
 	continues := false // the line, from the sample before
 	for i, s := range samples {

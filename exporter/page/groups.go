@@ -12,7 +12,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	groupproblems "github.com/evenkeel/evenkeel/internal/evaluate/problems/groups"
-	"github.com/evenkeel/evenkeel/internal/report/history"
+	"github.com/evenkeel/evenkeel/internal/report/recent"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -132,14 +132,14 @@ func (c *current) withCharts(rows []groupRow) []groupRow {
 	rows = slices.Clone(rows)
 	for i := range rows {
 		if lag := c.watcher.History.GroupLag(rows[i].Group, nil); !rows[i].InZooKeeper {
-			rows[i].Chart = c.lagChart(lag.First.At, lag.Total, history.GroupStep, rows[i].Lag)
+			rows[i].Chart = c.lagChart(lag.First.At, lag.Total, recent.GroupStep, rows[i].Lag)
 		}
 	}
 	return rows
 }
 
 // lagChart returns the chart for a row, whose lag is not the current one if the view shows old values.
-func (c *current) lagChart(since time.Time, steps []history.Sample, step time.Duration, lag *int64) *chart {
+func (c *current) lagChart(since time.Time, steps []recent.Sample, step time.Duration, lag *int64) *chart {
 	if c.Snapshot == nil || !c.Snapshot.Groups.OK() {
 		lag = nil
 	}
@@ -280,7 +280,7 @@ func (c *current) addCharts(g *groupContent) {
 	lag := c.watcher.History.GroupLag(g.Group, names)
 	for i := range g.Rows {
 		if samples := lag.Partitions[names[i]]; samples != nil {
-			g.Rows[i].Chart = c.lagChart(time.Time{}, samples, history.PartitionStep, g.Rows[i].Lag)
+			g.Rows[i].Chart = c.lagChart(time.Time{}, samples, recent.PartitionStep, g.Rows[i].Lag)
 		}
 	}
 }

@@ -10,25 +10,25 @@ import (
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/exporter/alerting"
 	"github.com/evenkeel/evenkeel/exporter/api"
-	"github.com/evenkeel/evenkeel/internal/report/history"
+	"github.com/evenkeel/evenkeel/internal/report/recent"
 )
 
 type historyContent struct {
 	Charts          []tile
-	Events          []history.Event
+	Events          []recent.Event
 	Table           *tableState
 	Evaluated       bool // evenkeel evaluates the alerting rules
 	Alerts          []alertRow
 	FailedRules     int
 	IntervalSeconds *float64
-	Failed          []history.FailedPoll
+	Failed          []recent.FailedPoll
 }
 
 func pastEvents(c *current, r *http.Request) (any, error) {
 	content := historyContent{Charts: append(c.Tiles(), c.Charts()...), IntervalSeconds: new(c.watcher.Config.Poll.Interval.Seconds())}
 	content.Events, content.Table = selectRows(r, c.events(),
-		func(e *history.Event) string { return e.Text },
-		func(e *history.Event) bool { return e.Bad },
+		func(e *recent.Event) string { return e.Text },
+		func(e *recent.Event) bool { return e.Bad },
 	)
 	content.Failed = c.watcher.History.FailedPolls(c.Now)
 	content.addAlerts(c.handler.alerts, c.Name)
@@ -36,22 +36,22 @@ func pastEvents(c *current, r *http.Request) (any, error) {
 }
 
 // events returns the rows for all events.
-func (c *current) events() []history.Event { return c.eventRows(c.watcher.History.Events(c.Now)) }
+func (c *current) events() []recent.Event { return c.eventRows(c.watcher.History.Events(c.Now)) }
 
 // brokerEvents returns the rows for the events of a broker.
-func (c *current) brokerEvents(id int32) []history.Event {
-	return c.eventRows(slices.DeleteFunc(c.watcher.History.Events(c.Now), func(e history.Event) bool {
+func (c *current) brokerEvents(id int32) []recent.Event {
+	return c.eventRows(slices.DeleteFunc(c.watcher.History.Events(c.Now), func(e recent.Event) bool {
 		return e.Brokers == nil || !slices.Contains(*e.Brokers, id)
 	}))
 }
 
 // eventRows returns events together with the downtimes of evenkeel, newest first.
-func (c *current) eventRows(events []history.Event) []history.Event {
+func (c *current) eventRows(events []recent.Event) []recent.Event {
 	for _, d := range c.watcher.History.Downtimes(c.Now) {
 		text := fmt.Sprintf("evenkeel was not running for %s, from %s to %s", api.FormatAge(d.From, d.To), dated(d.From, c.Now), dated(d.To, c.Now))
-		events = append(events, history.Event{At: d.To, Text: text})
+		events = append(events, recent.Event{At: d.To, Text: text})
 	}
-	slices.SortStableFunc(events, func(a, b history.Event) int { return b.At.Compare(a.At) })
+	slices.SortStableFunc(events, func(a, b recent.Event) int { return b.At.Compare(a.At) })
 	return foldEvents(events, c.Now)
 }
 
@@ -60,7 +60,7 @@ const maxFoldedGap = 30 * time.Minute
 
 // foldEvents shows an event that repeats only at its latest time. Events are newest first. To keep outages apart, a row
 // never spans a poll in which a problem started, or an event that does not repeat, such as an announcement.
-func foldEvents(events []history.Event, now time.Time) (rows []history.Event) {
+func foldEvents(events []recent.Event, now time.Time) (rows []recent.Event) {
 	type repetition struct {
 		row   int
 		times int
@@ -108,7 +108,7 @@ func (c *current) PollsPeriod() string {
 
 func (c *current) describePeriod(since time.Time) string {
 	period := "in the last 24 hours"
-	if first := cmp.Or(since, c.Now); c.Now.Sub(first) < history.Retention {
+	if first := cmp.Or(since, c.Now); c.Now.Sub(first) < recent.Retention {
 		period = "since " + dated(first, c.Now) + " UTC"
 	}
 	if len(c.watcher.History.Downtimes(c.Now)) > 0 {

@@ -10,7 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
-	"github.com/evenkeel/evenkeel/internal/report/history"
+	"github.com/evenkeel/evenkeel/internal/report/recent"
 )
 
 // Limits of the overview, which should fit on a screen.
@@ -33,7 +33,7 @@ type overviewContent struct {
 	Groups        []groupRow
 	AllGroups     int
 	UnusedGroups  int
-	Events        []history.Event
+	Events        []recent.Event
 }
 
 func overview(c *current, _ *http.Request) (any, error) {
@@ -86,7 +86,7 @@ type tile struct {
 
 // figure describes how a figure is shown.
 type figure struct {
-	history.Figure
+	recent.Figure
 	title, path string
 	low         bool // low values are the bad ones
 	format      func(float64) string
@@ -96,19 +96,19 @@ func formatWhole(v float64) string { return cluster.Count(int(v)) }
 
 var (
 	headTiles = []figure{
-		{history.BrokersUp, "Brokers up", "/brokers", true, formatWhole},
-		{history.OfflinePartitions, "Partitions offline", "/topics?show=unhealthy", false, formatWhole},
-		{history.UnderMinISRPartitions, "Below min ISR", "/topics?show=unhealthy", false, formatWhole},
-		{history.UnderReplicatedPartitions, "Under-replicated", "/topics?show=unhealthy", false, formatWhole},
-		{history.StuckGroups, "Groups not committing", "/groups?show=unhealthy", false, formatWhole},
-		{history.MessagesPerSecond, "Messages in", "/topics?sort=rate", false, formatRate},
+		{recent.BrokersUp, "Brokers up", "/brokers", true, formatWhole},
+		{recent.OfflinePartitions, "Partitions offline", "/topics?show=unhealthy", false, formatWhole},
+		{recent.UnderMinISRPartitions, "Below min ISR", "/topics?show=unhealthy", false, formatWhole},
+		{recent.UnderReplicatedPartitions, "Under-replicated", "/topics?show=unhealthy", false, formatWhole},
+		{recent.StuckGroups, "Groups not committing", "/groups?show=unhealthy", false, formatWhole},
+		{recent.MessagesPerSecond, "Messages in", "/topics?sort=rate", false, formatRate},
 	}
 	otherTiles = []figure{
-		{history.LagSeconds, "Highest time lag", "/groups?sort=behind", false, func(v float64) string { return api.FormatSeconds(&v) }},
-		{history.ResponseMillis, "Slowest broker response", "/brokers?sort=response", false, formatMillis},
+		{recent.LagSeconds, "Highest time lag", "/groups?sort=behind", false, func(v float64) string { return api.FormatSeconds(&v) }},
+		{recent.ResponseMillis, "Slowest broker response", "/brokers?sort=response", false, formatMillis},
 		notPreferred,
 	}
-	notPreferred = figure{history.NotPreferredPartitions, "Not on preferred leader", "/elections", false, formatWhole}
+	notPreferred = figure{recent.NotPreferredPartitions, "Not on preferred leader", "/elections", false, formatWhole}
 )
 
 // Tiles returns the key figures.
@@ -143,9 +143,9 @@ func (c *current) tile(f figure) tile {
 	t.Value = f.format(value)
 	t.Class = c.tileClass(f.Figure, value)
 	switch f.Figure {
-	case history.BrokersUp:
+	case recent.BrokersUp:
 		t.Value, t.Note = c.brokersUp(int(value))
-	case history.NotPreferredPartitions:
+	case recent.NotPreferredPartitions:
 		t.Value += " of " + api.Plural(c.Snapshot.Summary.Partitions, "partition")
 	}
 	if peak := t.Chart.Peak; t.Note == "" && peak != nil {
@@ -160,7 +160,7 @@ func (c *current) tile(f figure) tile {
 }
 
 // tileClass returns the class of the problems that a figure counts.
-func (c *current) tileClass(f history.Figure, value float64) string {
+func (c *current) tileClass(f recent.Figure, value float64) string {
 	worst := func(kinds ...cluster.ProblemKind) string {
 		for _, p := range c.problems() { // the worst first
 			if slices.Contains(kinds, p.Key.Kind) {
@@ -170,15 +170,15 @@ func (c *current) tileClass(f history.Figure, value float64) string {
 		return classPlain
 	}
 	switch {
-	case f == history.BrokersUp:
+	case f == recent.BrokersUp:
 		return worst(cluster.KindBroker, cluster.KeyBrokersDown.Kind, cluster.KeyUnreachable.Kind)
 	case value == 0:
 		return classPlain
-	case f == history.OfflinePartitions || f == history.UnderMinISRPartitions:
+	case f == recent.OfflinePartitions || f == recent.UnderMinISRPartitions:
 		return classBad
-	case f == history.UnderReplicatedPartitions && c.Worst() != nil:
+	case f == recent.UnderReplicatedPartitions && c.Worst() != nil:
 		return classWarn
-	case f == history.StuckGroups:
+	case f == recent.StuckGroups:
 		return worst(cluster.KindGroup)
 	default:
 		return classPlain

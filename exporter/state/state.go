@@ -23,7 +23,7 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
-	"github.com/evenkeel/evenkeel/internal/report/history"
+	"github.com/evenkeel/evenkeel/internal/report/recent"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
@@ -47,7 +47,7 @@ type Cluster struct {
 	Addresses []string       `json:"addresses,omitempty"` // with which it was configured
 	Rebalance Rebalance      `json:"rebalance,omitzero"`
 	Alerts    evaluate.Saved `json:"alerts,omitempty"`
-	EventLog  history.Saved  `json:"event_log,omitzero"`
+	EventLog  recent.Saved   `json:"event_log,omitzero"`
 }
 
 // Rebalance is the state of automatic elections in a cluster.

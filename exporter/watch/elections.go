@@ -17,7 +17,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
-	"github.com/evenkeel/evenkeel/internal/report/history"
+	"github.com/evenkeel/evenkeel/internal/report/recent"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -41,7 +41,7 @@ func (w *Watcher) useRebalancer() {
 		Poll:        w.PollNow,
 		Log:         w.log,
 		Maintenance: saved.State.Maintenance,
-		Record:      func(at time.Time, text string) { history.AddOnce(w.History, at, text) },
+		Record:      func(at time.Time, text string) { recent.AddOnce(w.History, at, text) },
 		Journal: rebalance.NewJournal(saved.Runs, func(runs []rebalance.Run) {
 			_ = save(func(r *state.Rebalance) { r.Runs = runs }) // logged; elections do not depend on the disk
 		}),

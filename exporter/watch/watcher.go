@@ -21,8 +21,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
 	"github.com/evenkeel/evenkeel/internal/read/probe"
-	"github.com/evenkeel/evenkeel/internal/report/history"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
+	"github.com/evenkeel/evenkeel/internal/report/recent"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/util/memory"
 )
@@ -46,7 +46,7 @@ type Published struct {
 type Watcher struct {
 	Config     config.Cluster
 	Rebalancer *rebalance.Runner // nil if another shard runs the elections
-	History    *history.History  // of the last hours
+	History    *recent.History   // of the last hours
 	// Requests has the pauses, exclusions and maintenance. It is nil if another shard has them.
 	Requests *commands.Handle
 	// Components returns a new map with the state of the components that all clusters share. It may be nil.
@@ -97,7 +97,7 @@ func New(cfg config.Cluster, file *state.File, encoder *metrics.Encoder, alerts 
 	}
 	w := &Watcher{
 		Config:     cfg,
-		History:    history.Restore(file.Cluster(cfg.Name).EventLog, time.Now()),
+		History:    recent.Restore(file.Cluster(cfg.Name).EventLog, time.Now()),
 		reader:     reader,
 		table:      table,
 		exposition: collectors.NewExposition(cfg, encoder, log),
@@ -301,7 +301,7 @@ func (w *Watcher) Publish(p *Published) {
 	w.current.Store(p)
 	if old := w.complete.Load(); p.Snapshot.Metadata.OK() && p.Snapshot.Groups.OK() {
 		w.complete.Store(p.Snapshot)
-	} else if old != nil && p.Snapshot.Finished.Sub(old.Finished) > history.Span {
+	} else if old != nil && p.Snapshot.Finished.Sub(old.Finished) > recent.Span {
 		w.complete.Store(nil)
 	}
 	if p.Snapshot.Reachable() {

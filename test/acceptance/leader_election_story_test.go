@@ -13,7 +13,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
-	"github.com/evenkeel/evenkeel/internal/report/history"
+	"github.com/evenkeel/evenkeel/internal/report/recent"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
@@ -136,7 +136,7 @@ func (p *program) awaitEvent(text string) {
 	p.waitFor("the event "+text, time.Minute, func() error {
 		var h api.History
 		p.getJSON("/api/v1/history/c", &h)
-		if !slices.ContainsFunc(h.Events, func(e history.Event) bool { return strings.Contains(e.Text, text) }) {
+		if !slices.ContainsFunc(h.Events, func(e recent.Event) bool { return strings.Contains(e.Text, text) }) {
 			return fmt.Errorf("got %v", h.Events)
 		}
 		return nil

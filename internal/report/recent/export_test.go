@@ -1,4 +1,4 @@
-package history
+package recent
 
 // New returns an empty history.
 func New() *History { return &History{} }

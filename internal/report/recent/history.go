@@ -1,6 +1,6 @@
-// Package history stores recent events, polls and metrics of a cluster for the status page. Events and polls
+// Package recent stores recent events, polls and metrics of a cluster for the status page. Events and polls
 // can be saved across restarts.
-package history
+package recent
 
 import (
 	"cmp"
