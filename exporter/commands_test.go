@@ -28,7 +28,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
@@ -87,7 +87,7 @@ func TestSameThroughSocketAndURL(t *testing.T) {
 	ownRunbook := regexp.MustCompile(`http://[\d.:]+/runbooks/(\w+)\?cluster=\w+`)
 	for _, sc := range scenesOfAllKinds() {
 		// The times are so far ahead that their texts do not change during the test.
-		j := &judged{counters: tracking.NewCounters(), now: time.Now().Add(9000*24*time.Hour + 3*time.Hour)}
+		j := &judged{counters: activity.NewCounters(), now: time.Now().Add(9000*24*time.Hour + 3*time.Hour)}
 		for i := range sc.polls {
 			j.poll(func(s *sceneSnapshot) { sc.change(s, i) })
 		}

@@ -25,7 +25,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/util/encodings"
 	"github.com/evenkeel/evenkeel/internal/util/mounts"
@@ -400,7 +400,7 @@ func TestKnownBrokersSurviveRestart(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "state.json")
 	yaml := twoClusters + "state_file: " + path + "\n"
-	known := tracking.KnownBrokers{7: {ID: 7, Address: "b7:9092", LastSeen: time.Now().UTC().Round(0)}}
+	known := activity.KnownBrokers{7: {ID: 7, Address: "b7:9092", LastSeen: time.Now().UTC().Round(0)}}
 	first := newExporter(t, yaml, Options{})
 	first.state.Update("a", false, func(c *state.Cluster) { c.Brokers = known })
 	first.closeState()

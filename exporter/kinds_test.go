@@ -16,9 +16,9 @@ import (
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/run/config"
@@ -120,7 +120,7 @@ func (s *sceneSnapshot) losePartitions() {
 	s.Outcomes[cluster.SourcePartitions] = cluster.Outcome{Err: cluster.ErrDepends}
 	s.Unconfirmed = false
 	s.StaleEpoch = nil
-	s.Traffic = tracking.FollowTraffic(s.Snapshot, s.Snapshot, &config.Cluster{}, s.Traffic.Topics)
+	s.Traffic = activity.FollowTraffic(s.Snapshot, s.Snapshot, &config.Cluster{}, s.Traffic.Topics)
 }
 
 func (s *sceneSnapshot) loseRegistry() {
@@ -163,7 +163,7 @@ func (s *sceneSnapshot) loseBrokers() {
 // judged is a series of polls without an exporter.
 type judged struct {
 	records  nodes.Tracker
-	counters *tracking.Counters
+	counters *activity.Counters
 	replicas replication.Tracker
 	tracker  problems.Tracker
 	last     *cluster.Snapshot
@@ -189,7 +189,7 @@ func (j *judged) poll(change func(*sceneSnapshot)) *cluster.Snapshot {
 	staged := s.Restarts
 	j.records.Update(s.Snapshot)
 	maps.Copy(s.Restarts, staged)
-	j.counters.Observe(s.Snapshot, tracking.Compare(j.last, s.Snapshot))
+	j.counters.Observe(s.Snapshot, activity.Compare(j.last, s.Snapshot))
 	j.replicas.Update(s.Snapshot, replication.Compare(j.last, s.Snapshot))
 	s.Problems, _, _ = j.tracker.Update(s.Snapshot)
 	j.last = s.Snapshot
@@ -203,7 +203,7 @@ func TestKinds(t *testing.T) {
 	e := newExporter(t, `{clusters: [{name: a, zookeeper: {servers: ["127.0.0.1:1"]}, poll: {interval: 1h}}]}`, Options{})
 	missing := problems.Kinds()
 	for _, sc := range scenesOfAllKinds() {
-		j := &judged{counters: tracking.NewCounters(), now: time.Now().Add(-time.Duration(sc.polls) * scenePoll)}
+		j := &judged{counters: activity.NewCounters(), now: time.Now().Add(-time.Duration(sc.polls) * scenePoll)}
 		for i := range sc.polls {
 			j.poll(func(s *sceneSnapshot) { sc.change(s, i) })
 		}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 )
@@ -97,7 +97,7 @@ func (j *judged) start(t *testing.T, table alert.Table) {
 			t.Fatal(err)
 		}
 	}
-	j.counters = tracking.NewCounters()
+	j.counters = activity.NewCounters()
 	j.counters.SlowResponse = time.Duration(table[alert.BrokerSlow.Name].Threshold * float64(time.Second))
 	j.counters.Restore(history, j.now)
 	j.tracker = problems.Tracker{Table: table}

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/evaluate/risks"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
@@ -66,7 +66,7 @@ func playSmallScene(sc scene, brokers []int32, isKRaft bool) []cluster.Problem {
 	var records nodes.Tracker
 	var tracker problems.Tracker
 	var last *cluster.Snapshot
-	counters := tracking.NewCounters()
+	counters := activity.NewCounters()
 	var replicas replication.Tracker
 	for i := -2; i < sc.polls; i++ {
 		s := newSceneSnapshot(clustertest.T0.Add(time.Duration(i) * scenePoll))
@@ -82,7 +82,7 @@ func playSmallScene(sc scene, brokers []int32, isKRaft bool) []cluster.Problem {
 			clustertest.WithVoters(s.Snapshot, brokers...)
 		}
 		records.Update(s.Snapshot)
-		counters.Observe(s.Snapshot, tracking.Compare(last, s.Snapshot))
+		counters.Observe(s.Snapshot, activity.Compare(last, s.Snapshot))
 		replicas.Update(s.Snapshot, replication.Compare(last, s.Snapshot))
 		s.Problems, _, _ = tracker.Update(s.Snapshot)
 		last = s.Snapshot

@@ -12,9 +12,9 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 )
@@ -24,7 +24,7 @@ var sceneStart = time.Now().Add(-24 * time.Hour).Truncate(time.Hour)
 // snapshots yields the analyzed snapshots of a scene, after a few healthy ones.
 func (sc scene) snapshots(yield func(*cluster.Snapshot) bool) {
 	var records nodes.Tracker
-	counters := tracking.NewCounters()
+	counters := activity.NewCounters()
 	var replicas replication.Tracker
 	var tracker problems.Tracker
 	var prev *cluster.Snapshot
@@ -38,7 +38,7 @@ func (sc scene) snapshots(yield func(*cluster.Snapshot) bool) {
 			s.Summary = cluster.Summarize(metadata, s.Brokers)
 		}
 		records.Update(s.Snapshot)
-		counters.Observe(s.Snapshot, tracking.Compare(prev, s.Snapshot))
+		counters.Observe(s.Snapshot, activity.Compare(prev, s.Snapshot))
 		replicas.Update(s.Snapshot, replication.Compare(prev, s.Snapshot))
 		s.Problems, _, _ = tracker.Update(s.Snapshot)
 		if !yield(s.Snapshot) {

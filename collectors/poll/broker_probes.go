@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
@@ -241,7 +241,7 @@ func (r *pollState) followReportedBrokers() {
 			r.reader.known[id] = b
 			continue
 		}
-		mayHaveCrashed := b.MayHaveHiddenReplicas && time.Since(b.LastSeen) <= tracking.KnownFor
+		mayHaveCrashed := b.MayHaveHiddenReplicas && time.Since(b.LastSeen) <= activity.KnownFor
 		if b.Drained && !mayHaveCrashed {
 			delete(r.reader.known, id)
 		}

@@ -15,7 +15,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/testutil/metricstest"
 )
@@ -384,7 +384,7 @@ func TestNewBrokerIsNotFenced(t *testing.T) {
 		f := newKRaft()
 		f.clusterView.Brokers[2].Fenced = false
 		p := kraftPoller(t, f)
-		p.known = tracking.KnownBrokers{2: {ID: 2, Address: "b:9002", LastSeen: time.Now()}}
+		p.known = activity.KnownBrokers{2: {ID: 2, Address: "b:9002", LastSeen: time.Now()}}
 		if got := p.poll(t).Broker(2).Status(); got != cluster.BrokerUnregistered {
 			t.Errorf("broker 2 is %s, want unregistered", got)
 		}
@@ -592,7 +592,7 @@ func TestPreferBrokerThatCanConfirm(t *testing.T) {
 		newer.Reassignments = true
 		f.identities = map[int32]kafka.Identity{0: newer}
 		p := kraftPoller(t, f)
-		p.known = tracking.KnownBrokers{0: {ID: 0, Address: "b:9000"}, 1: {ID: 1, Address: "b:9001"}}
+		p.known = activity.KnownBrokers{0: {ID: 0, Address: "b:9000"}, 1: {ID: 1, Address: "b:9001"}}
 		p.cfg.Kafka.Brokers = nil
 		if s := p.poll(t); s.Unconfirmed || len(f.calls("metadata 1")) != 0 && len(f.calls("metadata 0")) == 0 {
 			t.Errorf("got unconfirmed %v, requests %q", s.Unconfirmed, f.calls("metadata"))

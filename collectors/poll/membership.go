@@ -5,7 +5,7 @@ import (
 	"maps"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
@@ -24,7 +24,7 @@ const (
 type watchedCluster struct {
 	client brokerClient
 	id     string
-	known  tracking.KnownBrokers
+	known  activity.KnownBrokers
 	// unlisted contains the known brokers that the metadata does not list.
 	unlisted map[int32]bool
 	// isConfirmed is true if a controller has confirmed that metadata.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
@@ -175,7 +175,7 @@ func TestAddressListsOnlyUnlistedBroker(t *testing.T) {
 		runInBubble(t, name, func(t *testing.T) {
 			b := &secondBroker{id: "id", lists: []int32{0, 1}}
 			p := b.poller(t)
-			p.known = tracking.KnownBrokers{2: {ID: 2, Address: secondAddress, LastSeen: time.Now()}}
+			p.known = activity.KnownBrokers{2: {ID: 2, Address: secondAddress, LastSeen: time.Now()}}
 			p.poll(t)
 			b.lists = []int32{2}
 			for _, id := range c.cutOff {

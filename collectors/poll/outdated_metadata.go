@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
@@ -34,7 +34,7 @@ type newestMetadata struct {
 // goes back if that of the cluster does.
 func (r *pollState) isOutdated(v *brokerMetadata) bool {
 	newest := r.reader.newest
-	return v.node.ID != newest.broker && tracking.IsOlder(v.metadata.TopicMetadata, newest.topics)
+	return v.node.ID != newest.broker && activity.IsOlder(v.metadata.TopicMetadata, newest.topics)
 }
 
 var errFrozen = errors.New("only a broker in ZooKeeper mode returned metadata, which is not updated while ZooKeeper is not available")
@@ -133,9 +133,9 @@ func (v *brokerMetadata) isNewerThan(other *brokerMetadata) bool {
 	own := v.metadata.TopicMetadata
 	others := other.metadata.TopicMetadata
 	switch {
-	case tracking.IsOlder(own, others):
+	case activity.IsOlder(own, others):
 		return false
-	case tracking.IsOlder(others, own):
+	case activity.IsOlder(others, own):
 		return true
 	case v.identity.Mode != other.identity.Mode:
 		return v.identity.Mode == cluster.ModeKRaft

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
@@ -174,7 +174,7 @@ func (r *pollState) mayBlockBroker(metadata *cluster.TopicMetadata) bool {
 	if !wasRead {
 		return true
 	}
-	return len(metadata.Topics) <= len(before.Topics) && !tracking.IsOlder(before, metadata)
+	return len(metadata.Topics) <= len(before.Topics) && !activity.IsOlder(before, metadata)
 }
 
 // topicsToRefresh returns all new and damaged topics and a batch of the oldest ones. It also removes

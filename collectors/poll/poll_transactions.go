@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
@@ -20,11 +20,11 @@ const firstTransactionRelease = "0.11"
 // DescribeProducers would say more, but needs the permission to read messages.
 func (r *pollState) scanTransactions(ctx context.Context) {
 	metadata, ok := r.Metadata.Get()
-	if !ok || ctx.Err() != nil || r.Started.Sub(r.reader.transactionsScanned) < tracking.ScanInterval {
+	if !ok || ctx.Err() != nil || r.Started.Sub(r.reader.transactionsScanned) < activity.ScanInterval {
 		return
 	}
 	r.reader.transactionsScanned = r.Started
-	scan := &tracking.TransactionScan{
+	scan := &activity.TransactionScan{
 		Open:       map[cluster.PartitionName]int64{},
 		Starts:     map[cluster.PartitionName]cluster.Offset{},
 		MaxTimeout: r.reader.sharedConfigs.duration(transactionTimeoutKey, time.Millisecond),
@@ -39,7 +39,7 @@ func (r *pollState) scanTransactions(ctx context.Context) {
 	}
 	led := partitionsByLeader(metadata, func(t *cluster.Topic) bool { return !t.Deleting })
 	leaders := r.answeringWith(func(i kafka.Identity) bool { return i.StableOffsets })
-	results := make([]tracking.TransactionScan, len(leaders))
+	results := make([]activity.TransactionScan, len(leaders))
 	errs := concurrently(leaders, func(i int, n kafka.Node) (err error) {
 		leader := leaderReader{pollState: r, node: n, metadata: metadata, led: led[n.ID]}
 		results[i], err = leader.scan(ctx)
@@ -69,8 +69,8 @@ func (r *pollState) scanTransactions(ctx context.Context) {
 }
 
 // scan finds the open transactions of the partitions that a broker leads.
-func (r *leaderReader) scan(ctx context.Context) (tracking.TransactionScan, error) {
-	scan := tracking.TransactionScan{Open: map[cluster.PartitionName]int64{}}
+func (r *leaderReader) scan(ctx context.Context) (activity.TransactionScan, error) {
+	scan := activity.TransactionScan{Open: map[cluster.PartitionName]int64{}}
 	if len(r.led) == 0 {
 		return scan, nil
 	}

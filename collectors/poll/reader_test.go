@@ -19,7 +19,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 )
 
 func TestCommittedOffsetsAreReadFirst(t *testing.T) {
@@ -177,7 +177,7 @@ func TestKnownBrokersAreProbedWithoutRegistry(t *testing.T) {
 // the former cluster are not down.
 func TestAnotherClusterAtTheSameAddress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		former := tracking.KnownBrokers{7: {ID: 7, Address: "former:9092", LastSeen: time.Now()}}
+		former := activity.KnownBrokers{7: {ID: 7, Address: "former:9092", LastSeen: time.Now()}}
 		for _, c := range []struct {
 			saved, read string
 			forgotten   bool

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
@@ -59,7 +59,7 @@ func TestClosedConnectionCountsUntilBrokerResponds(t *testing.T) {
 		for _, step := range []struct{ isSilent, hangs bool }{{true, false}, {true, false}, {false, false}, {true, true}} {
 			time.Sleep(time.Second)
 			f.hang["probe 0 b:9000"] = step.isSilent
-			clustertest.Equal(t, "hangs", tracking.Hangs(p.poll(t).Broker(0).Probe), step.hangs)
+			clustertest.Equal(t, "hangs", activity.Hangs(p.poll(t).Broker(0).Probe), step.hangs)
 		}
 	})
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
@@ -106,7 +106,7 @@ func (r *pollState) recordsReassignments() bool {
 
 // oldestRelease returns the release of the oldest registered broker as MAJOR.MINOR, or "" if unknown. A broker that
 // does not respond counts with its last release, because it may still serve clients.
-func oldestRelease(brokers []cluster.Broker, known tracking.KnownBrokers) string {
+func oldestRelease(brokers []cluster.Broker, known activity.KnownBrokers) string {
 	oldest := ""
 	for i := range brokers {
 		release := cmp.Or(brokers[i].Release, known[brokers[i].ID].Release)

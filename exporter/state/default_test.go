@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/act/commands"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -118,7 +118,7 @@ func TestOtherClusterOfTheSameName(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	brokers := tracking.KnownBrokers{1: {ID: 1, Address: "k3:9092"}}
+	brokers := activity.KnownBrokers{1: {ID: 1, Address: "k3:9092"}}
 	f.Update("default", false, func(c *Cluster) {
 		c.Addresses = []string{"k1:9092", "k2:9092"}
 		c.Brokers = brokers

@@ -11,14 +11,14 @@ import (
 	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 )
 
 // firstCluster is a cluster in the format of the first release. That format and today's both have
 // version 1.
 type firstCluster struct {
-	Brokers   []tracking.KnownBroker `json:"known_brokers"`
+	Brokers   []activity.KnownBroker `json:"known_brokers"`
 	Rebalance struct {
 		Kept commands.State `json:"kept"`
 		Runs []struct {
@@ -55,7 +55,7 @@ func (f *firstCluster) migrate() Cluster {
 	c.Rebalance.State = f.Rebalance.Kept
 	for _, b := range f.Brokers {
 		if c.Brokers == nil {
-			c.Brokers = tracking.KnownBrokers{}
+			c.Brokers = activity.KnownBrokers{}
 		}
 		c.Brokers[b.ID] = b
 	}

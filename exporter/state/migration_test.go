@@ -13,7 +13,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 )
 
 // TestFirstFormat reads what the first release stored for a cluster without ZooKeeper.
@@ -38,7 +38,7 @@ func TestFirstFormat(t *testing.T) {
 		}
 	}`)
 	want := Cluster{
-		Memory: poll.Memory{Brokers: tracking.KnownBrokers{7: {ID: 7, Address: "b7:9092", LastSeen: at}}},
+		Memory: poll.Memory{Brokers: activity.KnownBrokers{7: {ID: 7, Address: "b7:9092", LastSeen: at}}},
 		Rebalance: Rebalance{
 			State: commands.State{
 				Version:      1,

@@ -14,7 +14,7 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/util/mounts"
 	"github.com/evenkeel/evenkeel/internal/util/timeouts"
@@ -37,7 +37,7 @@ func TestOpen(t *testing.T) {
 		t.Fatal(err)
 	}
 	seen := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	known := tracking.KnownBrokers{7: {ID: 7, Address: "b7:9092", RegistrationVersion: 2, Rack: "r", LastSeen: seen}}
+	known := activity.KnownBrokers{7: {ID: 7, Address: "b7:9092", RegistrationVersion: 2, Rack: "r", LastSeen: seen}}
 	problems := lifecycle.Saved{At: seen, Problems: []cluster.Problem{{Key: cluster.GroupKey("k"), Severity: cluster.SeverityCritical, Since: seen}}}
 	history := cluster.SavedHistory{
 		At:              seen,
@@ -113,7 +113,7 @@ func TestHangingDisk(t *testing.T) {
 	}
 	started := time.Now()
 	for i := range int32(100) {
-		f.Update("a", true, func(c *Cluster) { c.Brokers = tracking.KnownBrokers{i: {ID: i}} })
+		f.Update("a", true, func(c *Cluster) { c.Brokers = activity.KnownBrokers{i: {ID: i}} })
 	}
 	if took := time.Since(started); took > timeouts.StateWrite/2 {
 		t.Errorf("took %s", took)
@@ -142,7 +142,7 @@ func TestImportantChangesAreWritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer f.Close(nil)
-	f.Update("a", true, func(c *Cluster) { c.Brokers = tracking.KnownBrokers{1: {ID: 1}} })
+	f.Update("a", true, func(c *Cluster) { c.Brokers = activity.KnownBrokers{1: {ID: 1}} })
 	snapshottest.Eventually(t, "the file is written", func() bool {
 		g, err := Read(path, log)
 		return err == nil && len(g.Cluster("a").Brokers) == 1

@@ -76,7 +76,7 @@ type Probe struct {
 func (p Probe) Answered() bool { return p.Status == BrokerAlive }
 
 // Broker is a known broker: it is registered or has replicas, or was seen within the
-// last 24 hours (see tracking.KnownFor).
+// last 24 hours (see activity.KnownFor).
 type Broker struct {
 	ID           int32
 	Address      string        // probed host:port; empty if unknown

@@ -2,7 +2,7 @@
 // what follows from a single snapshot: offline and under-replicated partitions, leader imbalance,
 // and what a restart would do.
 //
-// It has no state. Package tracking observes several snapshots, and package problems says what is
+// It has no state. Package activity observes several snapshots, and package problems says what is
 // wrong.
 //
 // Values that could not be read are unknown, never zero and never the value of an

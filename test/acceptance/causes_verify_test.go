@@ -14,7 +14,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
@@ -62,7 +62,7 @@ func TestTransactionHoldsOffsets(t *testing.T) {
 	must(t, err)
 
 	p := startWithObjective(t, c.Broker(0).Addr())
-	p.awaitCause("KafkaConsumerGroupLagging", tracking.ScanInterval, cluster.OffsetsTopic)
+	p.awaitCause("KafkaConsumerGroupLagging", activity.ScanInterval, cluster.OffsetsTopic)
 
 	_, err = c.StartTransactions(ctx, "biller")
 	must(t, err)

@@ -15,9 +15,9 @@ import (
 
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
@@ -123,13 +123,13 @@ func newEncode(b *testing.B) func(*cluster.Snapshot, func(string) bool) collecto
 	}
 	exposition := collectors.NewExposition(cfg.Clusters[0], metrics.NewEncoder(), slog.New(slog.DiscardHandler))
 	var records nodes.Tracker
-	counters := tracking.NewCounters()
+	counters := activity.NewCounters()
 	var replicas replication.Tracker
 	return func(s *cluster.Snapshot, wanted func(string) bool) collectors.Encoded {
 		metadata, _ := s.Metadata.Get()
 		s.Summary = cluster.Summarize(metadata, s.Brokers)
 		records.Update(s)
-		counters.Observe(s, tracking.Compare(s, s))
+		counters.Observe(s, activity.Compare(s, s))
 		replicas.Update(s, replication.Compare(s, s))
 		encoded, err := exposition.Encode(s, wanted)
 		if err != nil {

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -37,7 +37,7 @@ func newTrafficStage(t *testing.T, isCutOff bool, rates ...float64) *trafficStag
 // startProcess starts a runner that has never seen the cluster.
 func (g *trafficStage) startProcess(mode config.Mode) *play {
 	var records nodes.Tracker
-	counters := tracking.NewCounters()
+	counters := activity.NewCounters()
 	previous := &cluster.Snapshot{}
 	g.amend = func(s *cluster.Snapshot) {
 		metadata, _ := s.Metadata.Get()
@@ -48,9 +48,9 @@ func (g *trafficStage) startProcess(mode config.Mode) *play {
 			}
 		}
 		s.Summary = cluster.Summarize(metadata, s.Brokers)
-		s.Traffic = tracking.FollowTraffic(s, previous, &config.Cluster{}, previous.Traffic.Topics)
+		s.Traffic = activity.FollowTraffic(s, previous, &config.Cluster{}, previous.Traffic.Topics)
 		records.Update(s)
-		counters.Observe(s, tracking.Changes{})
+		counters.Observe(s, activity.Changes{})
 		previous = s
 	}
 	r := g.start(quick(mode), nil, newStore(), NewJournal(nil, nil))

@@ -9,11 +9,11 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/disks"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/lag"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/leaders"
@@ -27,7 +27,7 @@ type Analysis struct {
 	alerts alert.Table
 
 	clusterID string
-	loss      tracking.LossDetector
+	loss      activity.LossDetector
 	// previous and lastWithMetadata are empty snapshots until there is one.
 	previous         *cluster.Snapshot
 	lastWithMetadata *cluster.Snapshot
@@ -36,15 +36,15 @@ type Analysis struct {
 
 	nodes       nodes.Tracker
 	replication replication.Tracker
-	counters    *tracking.Counters
+	counters    *activity.Counters
 	lag         *lag.Tracker
 	disks       *disks.Forecaster
 	problems    *problems.Tracker
 
 	belowMinISR   map[string]int
-	leaderless    []tracking.Leaderless
+	leaderless    []activity.Leaderless
 	traffic       map[string]cluster.TopicTraffic
-	transactions  *tracking.Transactions
+	transactions  *activity.Transactions
 	reassignments []cluster.Reassignment
 	risks         *risks.Tracker
 }
@@ -61,7 +61,7 @@ type Reading struct {
 	// ReassignZnode is the content of /admin/reassign_partitions in any release. It is empty without ZooKeeper.
 	ReassignZnode cluster.Result[cluster.Reassignments]
 	// Transactions is nil unless this poll has scanned the partitions for them.
-	Transactions *tracking.TransactionScan
+	Transactions *activity.TransactionScan
 	// HasExcluded reports whether a command has excluded a broker from elections. It may be nil.
 	HasExcluded func(broker int32) bool
 	// Outlook explains an imbalance, from a snapshot that has its problems. It may be nil.
@@ -96,7 +96,7 @@ func (r *Result) Settled() bool {
 
 // New returns an analysis that knows nothing about the cluster yet.
 func New(cfg config.Cluster, alerts alert.Table) *Analysis {
-	a := &Analysis{cfg: cfg, alerts: alerts, counters: tracking.NewCounters()}
+	a := &Analysis{cfg: cfg, alerts: alerts, counters: activity.NewCounters()}
 	a.counters.SlowQueue = alerts[alert.ZooKeeperSlow.Name].Threshold
 	a.counters.SlowResponse = time.Duration(alerts[alert.BrokerSlow.Name].Threshold * float64(time.Second))
 	a.Restore(Saved{}, time.Now())
@@ -121,7 +121,7 @@ func (a *Analysis) Update(r Reading) Result {
 	a.summarize(r)
 	a.observeLoss(s)
 	a.observeDisks(s, r.LogDirsRead)
-	s.Traffic = tracking.FollowTraffic(s, a.previous, &a.cfg, a.traffic)
+	s.Traffic = activity.FollowTraffic(s, a.previous, &a.cfg, a.traffic)
 	a.traffic = s.Traffic.Topics
 	a.replication.MeasureProgress(s)
 	restarts := a.nodes.Update(s)
@@ -134,7 +134,7 @@ func (a *Analysis) Update(r Reading) Result {
 		leaders.ExplainImbalance(s, result.Started, r.Outlook)
 	}
 
-	a.reassignments = tracking.FollowReassignments(s, r.Reassignments, r.ReassignZnode, a.reassignments)
+	a.reassignments = activity.FollowReassignments(s, r.Reassignments, r.ReassignZnode, a.reassignments)
 	s.Reassignments = a.reassignments
 	s.Transactions = a.transactions.Observe(s, r.Transactions)
 	s.Risks, result.FoundRisks, result.EndedRisks = a.risks.Update(s)
@@ -145,7 +145,7 @@ func (a *Analysis) Update(r Reading) Result {
 		result.Events = append(result.Events, e.Text)
 		result.eventBrokers[i] = e.Brokers
 	}
-	a.baseline = tracking.NextBaseline(a.baseline, s)
+	a.baseline = activity.NextBaseline(a.baseline, s)
 	a.previous = s
 	return result
 }
@@ -160,9 +160,9 @@ func (a *Analysis) summarize(r Reading) {
 	// Unhealthy partitions and reassignments are continued once ZooKeeper is back.
 	if !s.ZooKeeperUnread {
 		before, _ := a.lastWithMetadata.Metadata.Get()
-		tracking.AddReassignments(metadata, before, r.Reassignments, a.lastWithMetadata.History.CatchUps)
-		tracking.KeepUnhealthy(s, a.lastWithMetadata)
-		a.belowMinISR = tracking.FollowMinISR(metadata, a.belowMinISR)
+		activity.AddReassignments(metadata, before, r.Reassignments, a.lastWithMetadata.History.CatchUps)
+		activity.KeepUnhealthy(s, a.lastWithMetadata)
+		a.belowMinISR = activity.FollowMinISR(metadata, a.belowMinISR)
 		a.lastWithMetadata = s
 	}
 	metadata.UnmatchedOwners = unmatchedTopicOwners(metadata, &a.cfg)
@@ -171,14 +171,14 @@ func (a *Analysis) summarize(r Reading) {
 
 func (a *Analysis) countChanges(r Reading) []cluster.Event {
 	s := r.Snapshot
-	changes := tracking.Compare(a.baseline, s)
-	a.leaderless = tracking.FollowLeaderless(s, a.leaderless, &changes)
+	changes := activity.Compare(a.baseline, s)
+	a.leaderless = activity.FollowLeaderless(s, a.leaderless, &changes)
 	a.counters.Excluded = func(topic string, preferred int32) bool {
 		isExcludedByCommand := r.HasExcluded != nil && r.HasExcluded(preferred)
 		return isExcludedByCommand || a.cfg.Rebalance.Excludes(topic, preferred)
 	}
 	a.counters.Observe(s, changes)
-	return tracking.Events(a.previous, s, changes)
+	return activity.Events(a.previous, s, changes)
 }
 
 // checkID forgets the cluster of earlier polls if another one has its address now. Only what reports the loss stays.
@@ -229,7 +229,7 @@ func (a *Analysis) ignores(subject cluster.ProblemSubject, name string) bool {
 type Saved struct {
 	// ID is the one that Kafka has given the cluster. It is empty if unknown.
 	ID        string                          `json:"id,omitempty"`
-	Brokers   tracking.KnownBrokers           `json:"known_brokers"`
+	Brokers   activity.KnownBrokers           `json:"known_brokers"`
 	Problems  lifecycle.Saved                 `json:"problems,omitzero"`
 	History   cluster.SavedHistory            `json:"history,omitzero"`
 	Groups    map[string]lag.GroupMemory      `json:"groups,omitempty"`
@@ -238,14 +238,14 @@ type Saved struct {
 	Disks     disks.Saved                     `json:"disks,omitempty"`
 	Permitted map[cluster.Source]Permitted    `json:"permitted,omitempty"`
 	// Fingerprint shows whether the cluster has lost its metadata.
-	Fingerprint tracking.Fingerprint `json:"fingerprint,omitzero"`
+	Fingerprint activity.Fingerprint `json:"fingerprint,omitzero"`
 	// BelowMinISR contains min.insync.replicas of the topics that have a partition below it.
 	BelowMinISR map[string]int `json:"below_min_isr,omitempty"`
 	// Leaderless shows whether the next election of an offline partition is unclean.
-	Leaderless []tracking.Leaderless `json:"leaderless,omitempty"`
+	Leaderless []activity.Leaderless `json:"leaderless,omitempty"`
 	// Ends and Watermarks show whether a log was truncated while evenkeel was not running.
-	Ends       []tracking.SavedEnd `json:"ends,omitempty"`
-	Watermarks tracking.Watermarks `json:"watermarks,omitempty"`
+	Ends       []activity.SavedEnd `json:"ends,omitempty"`
+	Watermarks activity.Watermarks `json:"watermarks,omitempty"`
 	// Refusing contains the addresses of the brokers that accept no new connections.
 	Refusing map[int32]string `json:"refusing,omitempty"`
 	// UnansweredLogDirs and UnansweredWrites contain the requests that may be blocking I/O threads, by broker.
@@ -301,7 +301,7 @@ const maxPartitionsAge = 24 * time.Hour
 // Restore replaces what the analysis knows about the cluster. Only the counters of the metrics stay.
 func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.clusterID = saved.ID
-	a.loss = tracking.LossDetector{Fingerprint: saved.Fingerprint}
+	a.loss = activity.LossDetector{Fingerprint: saved.Fingerprint}
 	a.previous = &cluster.Snapshot{}
 	a.replication.Restore(saved.History, saved.Problems.Links, now)
 	a.lastWithMetadata = &cluster.Snapshot{}
@@ -324,7 +324,7 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.disks = disks.NewForecaster(saved.Disks)
 	a.problems = &problems.Tracker{Table: a.alerts, OnlyGroups: !a.cfg.Shard.First(), Ignores: a.ignores, Accepted: a.cfg.Risks}
 	a.problems.Restore(saved.Problems, now)
-	a.transactions = tracking.NewTransactions(saved.Transactions)
+	a.transactions = activity.NewTransactions(saved.Transactions)
 	a.reassignments = saved.Reassignments
 	a.nodes.Restore(saved.Restarts, saved.History, now)
 	a.risks = &risks.Tracker{Table: a.alerts, Accepted: a.cfg.Risks}

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
 )
@@ -95,12 +95,12 @@ func TestRestoredHistory(t *testing.T) {
 		return s
 	}
 	var records nodes.Tracker
-	counters := tracking.NewCounters()
+	counters := activity.NewCounters()
 	var replicas replication.Tracker
 	observe := func(at time.Duration) cluster.SavedHistory {
 		s := troubled(at)
 		records.Update(s)
-		counters.Observe(s, tracking.Changes{Losses: []cluster.Loss{{Topic: "t"}}})
+		counters.Observe(s, activity.Changes{Losses: []cluster.Loss{{Topic: "t"}}})
 		replicas.Update(s, replication.Changes{ShrunkLinks: map[cluster.Link]int{{Leader: 1}: 1}})
 		return s.History.SavedHistory
 	}
@@ -120,12 +120,12 @@ func TestRestoredHistory(t *testing.T) {
 		{"in the future", saved, 19 * minute, ""},
 		{"partly in the future", clockSetBack, 11 * minute, ""},
 	} {
-		restarted := tracking.NewCounters()
+		restarted := activity.NewCounters()
 		restarted.Restore(c.saved, clustertest.T0.Add(c.at))
 		s := troubled(c.at)
 		records.Restore(nil, c.saved, s.Finished)
 		records.Update(s)
-		restarted.Observe(s, tracking.Changes{})
+		restarted.Observe(s, activity.Changes{})
 		replicas.Restore(c.saved, nil, s.Finished)
 		replicas.Update(s, replication.Changes{})
 		clustertest.Equal(t, c.name, clustertest.Keys(problemstest.Problems(s)), c.want)

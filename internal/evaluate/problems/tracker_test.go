@@ -11,9 +11,9 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
@@ -250,12 +250,12 @@ func TestEffectNames(t *testing.T) {
 // Only a series of polls shows these problems.
 func TestProblemsOfUnstableCluster(t *testing.T) {
 	type changes struct {
-		leaders tracking.Changes
+		leaders activity.Changes
 		isrs    replication.Changes
 	}
 	play := func(polls int, every time.Duration, change func(i int, s *cluster.Snapshot, c *changes)) string {
 		var records nodes.Tracker
-		counters := tracking.NewCounters()
+		counters := activity.NewCounters()
 		var replicas replication.Tracker
 		last := ""
 		for i := range polls {

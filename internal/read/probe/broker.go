@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
@@ -92,7 +92,7 @@ func (p *Prober) forgetUnreachable(s *cluster.Snapshot) {
 			b.hangs = now.AcceptsNothing()
 			continue
 		}
-		b.hangs = b.hangs && !now.IsDown() && tracking.Hangs(now.Probe)
+		b.hangs = b.hangs && !now.IsDown() && activity.Hangs(now.Probe)
 		if !b.hangs {
 			b.waitingSince = time.Time{}
 			b.ackTimes = nil

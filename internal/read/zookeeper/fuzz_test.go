@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 )
 
 // Parsers must return a valid result or an error for any input.
@@ -176,7 +176,7 @@ func FuzzReassignment(f *testing.F) {
 		}
 		metadata := &cluster.TopicMetadata{Topics: []cluster.Topic{{Name: "t", Partitions: []cluster.Partition{{ID: 0, Replicas: []int32{0, 2}, ISR: []int32{0}}}}}}
 		changes.apply(metadata)
-		tracking.AddReassignments(metadata, nil, requested, nil)
+		activity.AddReassignments(metadata, nil, requested, nil)
 		topic := metadata.Topics[0]
 		part := topic.Partitions[0]
 		if topic.Deleting != !changes.deletions["t"].IsZero() || !part.Reassigning && part.Adding != nil || slices.Contains(part.Adding, 0) {

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
 	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 )
@@ -16,7 +16,7 @@ import (
 // Watched is a cluster that is polled by one process after another.
 type Watched struct {
 	records  nodes.Tracker
-	counters *tracking.Counters
+	counters *activity.Counters
 	replicas replication.Tracker
 	Problems *problems.Tracker
 	// Last is the last snapshot of the current process.
@@ -25,7 +25,7 @@ type Watched struct {
 
 // NewWatched returns a cluster that has not been polled yet.
 func NewWatched() Watched {
-	return Watched{counters: tracking.NewCounters(), Problems: &problems.Tracker{}}
+	return Watched{counters: activity.NewCounters(), Problems: &problems.Tracker{}}
 }
 
 // Restart replaces the process by one that knows only what the state file contains.
@@ -54,7 +54,7 @@ func (w *Watched) Restart(t *testing.T, now time.Time) {
 // Poll sets the problems of the next snapshot.
 func (w *Watched) Poll(s *cluster.Snapshot) {
 	w.records.Update(s)
-	w.counters.Observe(s, tracking.Compare(w.Last, s))
+	w.counters.Observe(s, activity.Compare(w.Last, s))
 	w.replicas.Update(s, replication.Compare(w.Last, s))
 	s.Problems, _, _ = w.Problems.Update(s)
 	w.Last = s

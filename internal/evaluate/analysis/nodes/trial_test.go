@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
@@ -194,7 +194,7 @@ func checkTrial(t *testing.T, polls []trialPoll) {
 			poll.amend(s, p)
 		}
 		s.Summary = cluster.Summarize(metadata, s.Brokers)
-		s.Traffic = tracking.FollowTraffic(s, previous, &config.Cluster{}, previous.Traffic.Topics)
+		s.Traffic = activity.FollowTraffic(s, previous, &config.Cluster{}, previous.Traffic.Topics)
 		previous = s
 		tracker.Update(s)
 		if got := s.History.Leadership[1]; got.Proof != poll.want || got.IsAssumed != poll.isAssumed {

@@ -15,7 +15,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/tracking"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/explain"
@@ -201,7 +201,7 @@ func TestSlowBroker(t *testing.T) {
 		"all brokers in turn": {isDelayed: func(p, b int) bool { return p%3 == b }, delay: time.Second},
 		"overloaded evenkeel": {isDelayed: func(_, b int) bool { return b == 0 }, delay: time.Second, wasStalled: true},
 	} {
-		counters := tracking.NewCounters()
+		counters := activity.NewCounters()
 		counters.SlowResponse = time.Duration(alert.BrokerSlow.Threshold * float64(time.Second))
 		var tracker problems.Tracker
 		fires := false
@@ -217,7 +217,7 @@ func TestSlowBroker(t *testing.T) {
 					s.Brokers[i].Probe.Status = cluster.BrokerTimeout
 				}
 			}
-			counters.Observe(s, tracking.Changes{})
+			counters.Observe(s, activity.Changes{})
 			current, _, _ := tracker.Update(s)
 			fires = fires || slices.ContainsFunc(lifecycle.ActiveAlerts(current), func(a cluster.AlertState) bool { return a.Fires.Before(s.Finished) })
 		}

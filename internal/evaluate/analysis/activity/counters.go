@@ -1,0 +1,149 @@
+package activity
+
+import (
+	"maps"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// Counters updates the history of one cluster. It is not safe for concurrent use.
+type Counters struct {
+	// Excluded reports whether somebody has excluded a preferred leader from elections. It may be nil.
+	Excluded func(topic string, preferred int32) bool
+	// SlowQueue is the number of waiting requests above which a ZooKeeper server is slow.
+	SlowQueue float64
+	// SlowResponse is by how much a slow response exceeds the broker's fastest.
+	SlowResponse time.Duration
+
+	// before is the history of the last snapshot. It must not be changed.
+	before      cluster.History
+	modes       map[string]cluster.ServerMode           // last serving mode of each server
+	controller  cluster.Controller                      // last known active controller
+	ends        *cluster.TopicMetadata                  // last metadata that was read
+	rated       *cluster.TopicMetadata                  // the last one with new write rates
+	ratedAt     time.Time                               // when it was read
+	regressions map[cluster.PartitionName]endRegression // possible truncations
+	// ratedRegressions are the possible truncations at the time of rated.
+	ratedRegressions map[cluster.PartitionName]endRegression
+	// restoredEnds are from the state file, and have not been compared yet.
+	restoredEnds []SavedEnd
+	watermarks   Watermarks
+	// uncleanEpochs contains the epoch in which each recent unclean election was counted.
+	uncleanEpochs map[cluster.PartitionName]topicEpoch
+	// lostBeforeUpgrade contains the topics of a loss that 0.6.0 has saved without its partitions and replicas.
+	lostBeforeUpgrade []string
+	// electableSince is nil until a poll has read the leaders.
+	electableSince map[cluster.PartitionName]time.Time
+}
+
+// NewCounters returns counters without history.
+func NewCounters() *Counters {
+	return &Counters{
+		modes:         map[string]cluster.ServerMode{},
+		regressions:   map[cluster.PartitionName]endRegression{},
+		uncleanEpochs: map[cluster.PartitionName]topicEpoch{},
+	}
+}
+
+// Restore restores the history of an earlier process before the first Observe. After a long time
+// without polls, or if a clock was wrong, only the last copies are valid.
+func (c *Counters) Restore(saved cluster.SavedHistory, now time.Time) {
+	if saved.LastCopies == nil {
+		c.lostBeforeUpgrade = saved.DataLoss.Topics
+	}
+	if age := now.Sub(saved.At); age < 0 || age > cluster.MaxSavedAge {
+		saved = cluster.SavedHistory{LastCopies: saved.LastCopies}
+	}
+	c.before.SavedHistory = saved
+	c.electableSince = nil
+}
+
+// Observe adds its part to the history of a snapshot, which must not have been published yet.
+func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) {
+	h := &next.History
+	c.observePoll(next)
+	c.observeModes(next)
+	c.observeController(next)
+	c.observeImbalance(next)
+	c.observeRates(next)
+	h.Elections = c.before.Elections + changes.Elections
+	c.observeLosses(next, changes.Losses)
+	observeResponses(&c.before, next, c.SlowResponse)
+	h.Terms = followTerms(c.before.Terms, next)
+	h.SlowSince = followQueues(c.before.SlowSince, next, c.SlowQueue)
+	c.before = *h
+}
+
+func (c *Counters) observePoll(next *cluster.Snapshot) {
+	h := &next.History
+	// Round drops the monotonic clock.
+	h.At = next.Finished.Round(0)
+	if h.At.Before(c.before.At) {
+		h.At = c.before.At
+	}
+	h.Polls = map[cluster.Trigger]int{}
+	for _, trigger := range cluster.Triggers {
+		h.Polls[trigger] = c.before.Polls[trigger]
+	}
+	h.Polls[next.Trigger]++
+	h.Faults = cloneCounts(c.before.Faults)
+	for source, o := range next.Outcomes {
+		for _, f := range o.Faults {
+			h.Faults[cluster.FaultKey{Source: source, Reason: f.Reason}]++
+		}
+	}
+}
+
+// observeModes counts changes between serving modes. A server that was down and
+// returns in the same mode does not count.
+func (c *Counters) observeModes(next *cluster.Snapshot) {
+	next.History.ModeChanges = cloneCounts(c.before.ModeChanges)
+	if next.Ensemble == nil {
+		return
+	}
+	for i := range next.Ensemble.Servers {
+		s := &next.Ensemble.Servers[i]
+		next.History.ModeChanges[s.Name] += 0 // creates the counter
+		if s.Mode == cluster.ModeShared {
+			delete(c.modes, s.Name) // the modes of different servers
+			continue
+		}
+		if !s.Mode.Serving() {
+			continue
+		}
+		if last, ok := c.modes[s.Name]; ok && last != s.Mode {
+			next.History.ModeChanges[s.Name]++
+		}
+		c.modes[s.Name] = s.Mode
+	}
+}
+
+// observeController counts changes of the controller. A broker that is elected again counts as well.
+func (c *Counters) observeController(next *cluster.Snapshot) {
+	next.History.ControllerChanges = c.before.ControllerChanges
+	active := activeController(next)
+	if !active.Exists || !active.Named {
+		return
+	}
+	if c.controller.Exists && isAnotherTerm(c.controller, active) {
+		next.History.ControllerChanges++
+	}
+	c.controller = active
+}
+
+// isAnotherTerm reports whether a controller was elected in between. Not every source reports terms.
+func isAnotherTerm(before, after cluster.Controller) bool {
+	if before.Election == 0 || after.Election == 0 {
+		after.Election = before.Election
+	}
+	return before != after
+}
+
+// cloneCounts never returns nil.
+func cloneCounts[K comparable](counts map[K]int) map[K]int {
+	if counts == nil {
+		return map[K]int{}
+	}
+	return maps.Clone(counts)
+}

@@ -1,0 +1,75 @@
+package activity
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// imbalanceThreshold is the imbalance ratio of a broker above which leadership is imbalanced. It
+// is the default of Kafka's leader.imbalance.per.broker.percentage.
+const imbalanceThreshold = 0.10
+
+// observeImbalance updates which brokers are imbalanced, and since when. It changes nothing if that is unknown.
+func (c *Counters) observeImbalance(s *cluster.Snapshot) {
+	h := &s.History
+	h.ImbalanceSince = c.before.ImbalanceSince
+	if !cluster.KnowsISRs(s) {
+		h.Imbalanced = c.before.Imbalanced
+		h.Electable = c.before.Electable
+		h.ElectableSince = c.before.ElectableSince
+		return
+	}
+	if s.Summary.MaxImbalance() <= imbalanceThreshold {
+		h.ImbalanceSince = time.Time{}
+	} else if h.ImbalanceSince.IsZero() {
+		h.ImbalanceSince = s.Finished
+	}
+	byPartition, byBroker := c.findElectable(s)
+	c.electableSince = byPartition
+	h.ElectableSince = map[int32]time.Time{}
+	for broker, starts := range byBroker {
+		tolerated := int(imbalanceThreshold * float64(s.Summary.Load(broker).PreferredLeaders))
+		if len(starts) > tolerated {
+			slices.SortFunc(starts, time.Time.Compare)
+			h.ElectableSince[broker] = starts[tolerated]
+			h.Imbalanced = len(byPartition)
+		}
+	}
+	h.Electable = slices.Sorted(maps.Keys(h.ElectableSince))
+}
+
+// findElectable returns since when each partition could have been given to its preferred leader. It leaves out excluded
+// partitions, and those without a leader, which are a problem of their own.
+func (c *Counters) findElectable(s *cluster.Snapshot) (byPartition map[cluster.PartitionName]time.Time, byBroker map[int32][]time.Time) {
+	byPartition = map[cluster.PartitionName]time.Time{}
+	byBroker = map[int32][]time.Time{}
+	registered := s.RegisteredBrokers()
+	metadata, _ := s.Metadata.Get()
+	for t, p := range metadata.Partitions() {
+		preferred, ok := p.Preferred()
+		if !ok || t.Deleting || p.State != cluster.StateRecorded || p.Leader == preferred || p.Leader == cluster.NoLeader {
+			continue
+		}
+		isExcluded := c.Excluded != nil && c.Excluded(t.Name, preferred)
+		if isExcluded || !registered[preferred] || !p.InISR(preferred) {
+			continue
+		}
+		name := cluster.NameOf(t, p)
+		since := c.electableSince[name]
+		// The state file has one time per broker, or in 0.7.0 and earlier, one for the cluster.
+		if c.electableSince == nil && slices.Contains(c.before.Electable, preferred) {
+			since = cmp.Or(c.before.ElectableSince[preferred], c.before.ImbalanceSince)
+		}
+		// A time in the future means that the clock was wrong.
+		if since.IsZero() || since.After(s.Finished) {
+			since = s.Finished
+		}
+		byPartition[name] = since
+		byBroker[preferred] = append(byBroker[preferred], since)
+	}
+	return byPartition, byBroker
+}
