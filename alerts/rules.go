@@ -10,11 +10,11 @@ import (
 	"github.com/prometheus/prometheus/model/rulefmt"
 
 	"github.com/evenkeel/evenkeel/internal/alert"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 )
 
 // keepFiring bridges restarts of evenkeel and missed scrapes.
-const keepFiring = model.Duration(lifecycle.KeepFiring)
+const keepFiring = model.Duration(alertstate.KeepFiring)
 
 // File is a rule file in Prometheus' format.
 type File struct {

@@ -11,7 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
 	"github.com/evenkeel/evenkeel/internal/run/config"
@@ -31,7 +31,7 @@ func (v *view) activeAlerts(yield func(cluster.AlertState, alertSeries) bool) {
 	if v.Cluster == config.DefaultClusterName {
 		id = v.clusterIdentity()
 	}
-	for _, state := range lifecycle.ActiveAlerts(append(v.RiskFindings(), v.Problems...)) {
+	for _, state := range alertstate.ActiveAlerts(append(v.RiskFindings(), v.Problems...)) {
 		subject := builtInAlerts[state.Name].Label
 		if !v.reports(subject == "consumergroup" || subject == "topic", problems.OwnAlert(state)) {
 			continue
@@ -99,7 +99,7 @@ func writeDiagnoses(v *view, w *metrics.Writer) {
 	limit := v.exposition.alertTexts
 	limit.expire(v.Finished)
 	for state, series := range v.activeAlerts {
-		key := lifecycle.AlertKey{Name: state.Name, Subject: state.Subject}
+		key := alertstate.AlertKey{Name: state.Name, Subject: state.Subject}
 		d := limit.choose(key, forLabels(v.diagnosis(key)), v.Finished)
 		w.Int(d.confirmed.Unix(), slices.Concat(series.labels, d.Values(), []string{d.Explanation(), d.FirstStep})...)
 	}
@@ -107,14 +107,14 @@ func writeDiagnoses(v *view, w *metrics.Writer) {
 
 func writeFigures(v *view, w *metrics.Writer) {
 	for state, series := range v.activeAlerts {
-		for _, f := range v.diagnosis(lifecycle.AlertKey{Name: state.Name, Subject: state.Subject}).Figures {
+		for _, f := range v.diagnosis(alertstate.AlertKey{Name: state.Name, Subject: state.Subject}).Figures {
 			w.Float(f.Value, slices.Concat(series.labels, []string{f.Name, f.Unit})...)
 		}
 	}
 }
 
 // diagnosis returns the current diagnosis of an active alert.
-func (v *view) diagnosis(key lifecycle.AlertKey) problems.Diagnosis {
+func (v *view) diagnosis(key alertstate.AlertKey) problems.Diagnosis {
 	if v.diagnoses == nil {
 		v.diagnoses = problems.DiagnoseSteadily(v.Snapshot, v.exposition.cfg.ExternalURL)
 	}

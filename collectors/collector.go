@@ -14,7 +14,7 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
 	"github.com/evenkeel/evenkeel/internal/run/config"
@@ -81,7 +81,7 @@ type view struct {
 	shownTopics []*cluster.Topic // cache of topics()
 	groupLags   []topicLag       // cache of groupLags()
 	// diagnoses is the cache of diagnosis().
-	diagnoses map[lifecycle.AlertKey]problems.Diagnosis
+	diagnoses map[alertstate.AlertKey]problems.Diagnosis
 }
 
 func applying(s *cluster.Snapshot) []*Collector {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
@@ -29,7 +29,7 @@ type Exposition struct {
 	// previous contains the metrics of the last snapshot, by collector.
 	previous map[string]metrics.Part
 
-	alertTexts diagnosisLimit[lifecycle.AlertKey]
+	alertTexts diagnosisLimit[alertstate.AlertKey]
 	rowTexts   diagnosisLimit[cluster.ProblemKey]
 }
 
@@ -42,7 +42,7 @@ func NewExposition(cfg config.Cluster, enc *metrics.Encoder, log *slog.Logger) *
 		panicked:   map[string]int{},
 		succeeded:  map[string]time.Time{},
 		previous:   map[string]metrics.Part{},
-		alertTexts: diagnosisLimit[lifecycle.AlertKey]{},
+		alertTexts: diagnosisLimit[alertstate.AlertKey]{},
 		rowTexts:   diagnosisLimit[cluster.ProblemKey]{},
 	}
 }

@@ -11,8 +11,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 )
 
@@ -90,7 +90,7 @@ func playObjections(t *testing.T, sc scene, recurs bool, table alert.Table) (all
 // start begins a process that knows only what the state file contains.
 func (j *judged) start(t *testing.T, table alert.Table) {
 	var history cluster.SavedHistory
-	var saved lifecycle.Saved
+	var saved alertstate.Saved
 	if j.last != nil {
 		data, err := json.Marshal([]any{j.last.History.SavedHistory, j.tracker.Save(j.last)})
 		if err := errors.Join(err, json.Unmarshal(data, &[]any{&history, &saved})); err != nil {

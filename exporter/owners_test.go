@@ -6,8 +6,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
@@ -33,7 +33,7 @@ owners: [{name: payments, groups: ^pay}, {name: search, groups: "1", topics: ^pa
 		s.Cluster = "a"
 		saved := cluster.Problem{Key: c.key, Alert: c.alert, Severity: cluster.SeverityWarning, Since: s.Finished.Add(-time.Hour)}
 		a := analysis.New(cfg.Clusters[0], alert.Defaults())
-		a.Restore(analysis.Saved{Problems: lifecycle.Saved{At: s.Finished, Problems: []cluster.Problem{saved}}}, s.Finished)
+		a.Restore(analysis.Saved{Problems: alertstate.Saved{At: s.Finished, Problems: []cluster.Problem{saved}}}, s.Finished)
 		e := newExporter(t, text, Options{})
 		e.currentWatchers()[0].Handle(a.Update(analysis.Reading{Snapshot: s}))
 		e.alerting.Wait()

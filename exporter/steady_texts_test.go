@@ -12,10 +12,10 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 )
 
@@ -55,7 +55,7 @@ func TestLabelsDoNotTick(t *testing.T) {
 	for _, sc := range scenes {
 		sc.polls += minutes(30)
 		t.Run(cmp.Or(sc.alert, "none"), func(t *testing.T) {
-			texts := map[lifecycle.AlertKey]map[string]bool{}
+			texts := map[alertstate.AlertKey]map[string]bool{}
 			for s := range sc.snapshots {
 				for key, d := range problems.DiagnoseSteadily(s, "") {
 					if texts[key] == nil {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/util/security"
 )
@@ -62,7 +62,7 @@ func TestNewConnectionsFail(t *testing.T) {
 					time.Sleep(15 * time.Second)
 					s = p.poll(t)
 				}
-				active := lifecycle.ActiveAlerts(s.Problems)
+				active := alertstate.ActiveAlerts(s.Problems)
 				if s.Verdict() != c.verdict || len(active) != 1 || active[0].Name != c.alert || !s.Groups.OK() {
 					t.Errorf("%s with alerts %v, want %s with %s, and the groups from the old connections", s.Verdict(), active, c.verdict, c.alert)
 				}
@@ -132,11 +132,11 @@ func TestQuorumAlertOutlastsBrokerProblem(t *testing.T) {
 			{ID: 1, Behind: cluster.AgeOf(0)},
 			{ID: 100, Behind: cluster.AgeOf(0)},
 		}}
-		before := lifecycle.ActiveAlerts(p.pollFor(t, 10*time.Minute).Problems)
+		before := alertstate.ActiveAlerts(p.pollFor(t, 10*time.Minute).Problems)
 		f.fail["probe 0 b:9000"] = io.EOF
 		p.pollFor(t, 15*time.Second)
 		clear(f.fail)
-		after := lifecycle.ActiveAlerts(p.pollFor(t, 15*time.Second).Problems)
+		after := alertstate.ActiveAlerts(p.pollFor(t, 15*time.Second).Problems)
 		if len(before) != 1 || !slices.Equal(after, before) {
 			t.Errorf("alerts %v, want %v", after, before)
 		}

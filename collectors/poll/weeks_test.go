@@ -13,7 +13,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
@@ -159,7 +159,7 @@ func (w *week) poll() {
 // observe follows the alerts as the rules do.
 func (w *week) observe() {
 	now := w.now()
-	for _, a := range lifecycle.ActiveAlerts(w.last.Problems) {
+	for _, a := range alertstate.ActiveAlerts(w.last.Problems) {
 		if w.last.Finished.Before(a.Fires) {
 			continue
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
 )
@@ -56,9 +56,9 @@ var builtInAnnotations = sync.OnceValue(func() map[annotationKey]string {
 // a built-in alert gets it too, except for the annotations that it sets itself.
 func annotator(s *cluster.Snapshot, externalURL string, custom map[annotationKey]bool) func(labels.Labels, *labels.Builder) {
 	diagnoses := problems.Diagnose(s, externalURL)
-	texts := map[lifecycle.AlertKey]map[string]string{}
-	for _, state := range lifecycle.ActiveAlerts(append(s.RiskFindings(), s.Problems...)) {
-		key := lifecycle.AlertKey{Name: state.Name, Subject: state.Subject}
+	texts := map[alertstate.AlertKey]map[string]string{}
+	for _, state := range alertstate.ActiveAlerts(append(s.RiskFindings(), s.Problems...)) {
+		key := alertstate.AlertKey{Name: state.Name, Subject: state.Subject}
 		d := diagnoses[key]
 		key.Subject = metrics.LabelValue(key.Subject)
 		texts[key] = map[string]string{
@@ -73,7 +73,7 @@ func annotator(s *cluster.Snapshot, externalURL string, custom map[annotationKey
 	}
 	return func(alert labels.Labels, annotations *labels.Builder) {
 		name := alert.Get(labels.AlertName)
-		for annotation, text := range texts[lifecycle.AlertKey{Name: name, Subject: alert.Get(builtIn[name].Label)}] {
+		for annotation, text := range texts[alertstate.AlertKey{Name: name, Subject: alert.Get(builtIn[name].Label)}] {
 			if text != "" && !custom[annotationKey{name, annotation}] {
 				annotations.Set(annotation, strings.ToValidUTF8(text, "?"))
 			}

@@ -18,7 +18,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
@@ -132,7 +132,7 @@ func TestCheckReportsStart(t *testing.T) {
 	since := time.Now().Add(-time.Hour).Truncate(time.Second)
 	saveState(t, file, func(c *state.Cluster) {
 		quorumLost := cluster.AlertState{Name: "ZooKeeperQuorumLost", Start: since}
-		c.Problems = lifecycle.Saved{At: time.Now(), Problems: []cluster.Problem{{Key: cluster.KeyEnsemble, Since: since, Alerts: []cluster.AlertState{quorumLost}}}}
+		c.Problems = alertstate.Saved{At: time.Now(), Problems: []cluster.Problem{{Key: cluster.KeyEnsemble, Since: since, Alerts: []cluster.AlertState{quorumLost}}}}
 	})
 	if p := first(); !p.Since.Equal(since) || len(p.Alerts) != 1 || !p.Alerts[0].Start.Equal(since) {
 		t.Errorf("with a state file: %+v, want since %v", p, since)

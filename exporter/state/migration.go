@@ -11,8 +11,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 )
 
 // firstCluster is a cluster in the format of the first release. That format and today's both have
@@ -68,7 +68,7 @@ func (f *firstCluster) migrate() Cluster {
 
 // problemsOf returns what alerts say about the start of problems, which the first release did not
 // store.
-func problemsOf(alerts evaluate.Saved) (saved lifecycle.Saved) {
+func problemsOf(alerts evaluate.Saved) (saved alertstate.Saved) {
 	for _, rule := range alerts {
 		for _, a := range rule.Alerts {
 			name := a.Labels.Get("alertname")

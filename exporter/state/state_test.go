@@ -14,8 +14,8 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/util/mounts"
 	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
@@ -38,7 +38,7 @@ func TestOpen(t *testing.T) {
 	}
 	seen := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	known := activity.KnownBrokers{7: {ID: 7, Address: "b7:9092", RegistrationVersion: 2, Rack: "r", LastSeen: seen}}
-	problems := lifecycle.Saved{At: seen, Problems: []cluster.Problem{{Key: cluster.GroupKey("k"), Severity: cluster.SeverityCritical, Since: seen}}}
+	problems := alertstate.Saved{At: seen, Problems: []cluster.Problem{{Key: cluster.GroupKey("k"), Severity: cluster.SeverityCritical, Since: seen}}}
 	history := cluster.SavedHistory{
 		At:              seen,
 		RegisteredSince: map[int32]time.Time{7: seen},

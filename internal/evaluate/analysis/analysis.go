@@ -9,12 +9,12 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/disks"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/lag"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/leaders"
 	"github.com/evenkeel/evenkeel/internal/evaluate/risks"
@@ -230,7 +230,7 @@ type Saved struct {
 	// ID is the one that Kafka has given the cluster. It is empty if unknown.
 	ID        string                          `json:"id,omitempty"`
 	Brokers   activity.KnownBrokers           `json:"known_brokers"`
-	Problems  lifecycle.Saved                 `json:"problems,omitzero"`
+	Problems  alertstate.Saved                `json:"problems,omitzero"`
 	History   cluster.SavedHistory            `json:"history,omitzero"`
 	Groups    map[string]lag.GroupMemory      `json:"groups,omitempty"`
 	Logs      map[string]lag.SavedLog         `json:"logs,omitempty"`
@@ -328,5 +328,5 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.reassignments = saved.Reassignments
 	a.nodes.Restore(saved.Restarts, saved.History, now)
 	a.risks = &risks.Tracker{Table: a.alerts, Accepted: a.cfg.Risks}
-	a.risks.Restore(lifecycle.Saved{At: saved.Problems.At, Problems: saved.Risks}, now)
+	a.risks.Restore(alertstate.Saved{At: saved.Problems.At, Problems: saved.Risks}, now)
 }

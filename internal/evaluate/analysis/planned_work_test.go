@@ -9,8 +9,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
@@ -109,7 +109,7 @@ func (g *stage) poll(after time.Duration) {
 	g.now += after
 	g.last = g.analysis.Update(analysis.Reading{Snapshot: g.snapshot()}).Snapshot
 	g.maintenance = cluster.Announcements(g.last)
-	for _, a := range lifecycle.ActiveAlerts(g.last.Problems) {
+	for _, a := range alertstate.ActiveAlerts(g.last.Problems) {
 		if !g.last.Finished.Before(a.Fires) && !slices.Contains(g.fired, a.Name) {
 			g.fired = append(g.fired, a.Name)
 		}

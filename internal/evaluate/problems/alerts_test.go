@@ -9,7 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
@@ -40,7 +40,7 @@ func nineBrokers(at time.Duration, minISR int, isDown ...int32) *cluster.Snapsho
 // firing returns the alerts that fire, as "KafkaBrokerDown 1".
 func firing(s *cluster.Snapshot) string {
 	var all []string
-	for _, a := range lifecycle.ActiveAlerts(s.Problems) {
+	for _, a := range alertstate.ActiveAlerts(s.Problems) {
 		if !s.Finished.Before(a.Fires) {
 			all = append(all, strings.TrimSpace(a.Name+" "+a.Subject))
 		}
@@ -128,7 +128,7 @@ func TestOneFaultOneAlert(t *testing.T) {
 // TestAlertsOfEarlierReleases checks that an upgrade does not start an alert again.
 func TestAlertsOfEarlierReleases(t *testing.T) {
 	ps := problems.Tracker{}
-	ps.Restore(lifecycle.Saved{At: clustertest.T0, Problems: []cluster.Problem{
+	ps.Restore(alertstate.Saved{At: clustertest.T0, Problems: []cluster.Problem{
 		{Key: cluster.BrokerKey(1), Alert: "KafkaBrokerDown", Severity: cluster.SeverityWarning, Since: clustertest.T0.Add(-time.Hour)},
 		{Key: cluster.GroupKey("a b"), Alert: "KafkaConsumerGroupLagging", Severity: cluster.SeverityWarning, Since: clustertest.T0.Add(-time.Hour)},
 	}}, clustertest.T0)

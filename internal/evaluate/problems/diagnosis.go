@@ -11,7 +11,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 )
 
@@ -62,12 +62,12 @@ var SeeStatusPage = advice.Do("see status page", "See the status page, or run ev
 
 // Diagnose returns the diagnosis of each active alert. If several problems cause one alert, it is that of the most
 // important one that has begun with the alert. The address of the status page may be empty.
-func Diagnose(s *cluster.Snapshot, externalURL string) map[lifecycle.AlertKey]Diagnosis {
+func Diagnose(s *cluster.Snapshot, externalURL string) map[alertstate.AlertKey]Diagnosis {
 	return diagnoseAlerts(slices.Concat(s.Problems, s.RiskFindings()), s.Cluster, externalURL)
 }
 
 // DiagnoseSteadily is like [Diagnose], but uses the [cluster.SteadyTexts].
-func DiagnoseSteadily(s *cluster.Snapshot, externalURL string) map[lifecycle.AlertKey]Diagnosis {
+func DiagnoseSteadily(s *cluster.Snapshot, externalURL string) map[alertstate.AlertKey]Diagnosis {
 	all := slices.Concat(s.Problems, s.RiskFindings())
 	for i := range all {
 		all[i] = cluster.WithSteadyTexts(all[i])
@@ -75,17 +75,17 @@ func DiagnoseSteadily(s *cluster.Snapshot, externalURL string) map[lifecycle.Ale
 	return diagnoseAlerts(all, s.Cluster, externalURL)
 }
 
-func diagnoseAlerts(all []cluster.Problem, clusterName, externalURL string) map[lifecycle.AlertKey]Diagnosis {
-	causes := map[lifecycle.AlertKey][]*cluster.Problem{}
-	states := lifecycle.AlertStates(all)
+func diagnoseAlerts(all []cluster.Problem, clusterName, externalURL string) map[alertstate.AlertKey]Diagnosis {
+	causes := map[alertstate.AlertKey][]*cluster.Problem{}
+	states := alertstate.AlertStates(all)
 	for i := range all {
 		for _, a := range all[i].ActiveAlerts() {
-			if key := (lifecycle.AlertKey{Name: a.Name, Subject: a.Subject}); a.Stage == states[key].Stage {
+			if key := (alertstate.AlertKey{Name: a.Name, Subject: a.Subject}); a.Stage == states[key].Stage {
 				causes[key] = append(causes[key], &all[i])
 			}
 		}
 	}
-	diagnoses := make(map[lifecycle.AlertKey]Diagnosis, len(causes))
+	diagnoses := make(map[alertstate.AlertKey]Diagnosis, len(causes))
 	for key, problems := range causes {
 		isNew := func(p *cluster.Problem) bool { return states[key].Start.Sub(p.Since) <= detect.OutageMargin }
 		first := problems[max(slices.IndexFunc(problems, isNew), 0)]

@@ -5,7 +5,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/groups"
 )
 
@@ -18,9 +18,9 @@ func isCovered(p *cluster.Problem, above []cluster.Problem) bool {
 	if !p.Part || !p.Observed || len(above) == 0 {
 		return false
 	}
-	listed := lifecycle.AlertStates(above)
+	listed := alertstate.AlertStates(above)
 	return !slices.ContainsFunc(p.ActiveAlerts(), func(a cluster.AlertState) bool {
-		return !listed[lifecycle.AlertKey{Name: a.Name, Subject: a.Subject}].Active
+		return !listed[alertstate.AlertKey{Name: a.Name, Subject: a.Subject}].Active
 	})
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
@@ -35,7 +35,7 @@ func TestOnlyEnabledAlertsInhibit(t *testing.T) {
 	} {
 		for i, table := range []alert.Table{alert.Defaults(), withoutAlert(pair[0].Name)} {
 			current, _, _ := (&problems.Tracker{Table: table}).Update(s)
-			if active := lifecycle.ActiveAlerts(current); len(active) != 1 || active[0].Name != pair[i].Name {
+			if active := alertstate.ActiveAlerts(current); len(active) != 1 || active[0].Name != pair[i].Name {
 				t.Errorf("got %+v, want only %s", active, pair[i].Name)
 			}
 		}

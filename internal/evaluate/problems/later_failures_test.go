@@ -16,8 +16,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/run/config"
@@ -151,7 +151,7 @@ func addOtherFault(s *cluster.Snapshot, fault string) {
 
 // playFaults plays phases such as "5m down1, 10m down1 down2". It returns when Alertmanager sees which new alert.
 // Unless restart is nil, it edits the state with which evenkeel restarts after each poll.
-func playFaults(t *testing.T, table alert.Table, script string, restart func(*lifecycle.Saved)) (string, *cluster.Snapshot) {
+func playFaults(t *testing.T, table alert.Table, script string, restart func(*alertstate.Saved)) (string, *cluster.Snapshot) {
 	tracker := &problems.Tracker{Table: table}
 	var replicas replication.Tracker
 	lastFired := map[string]time.Time{}
@@ -170,13 +170,13 @@ func playFaults(t *testing.T, table alert.Table, script string, restart func(*li
 			replicas.Update(&tracked, replication.Changes{})
 			s.History.IsLeaderBlamed = tracked.History.IsLeaderBlamed
 			s.Problems, _, _ = tracker.Update(s)
-			for _, a := range lifecycle.ActiveAlerts(s.Problems) {
+			for _, a := range alertstate.ActiveAlerts(s.Problems) {
 				labels := strings.ReplaceAll(strings.TrimSpace(a.Name+" "+a.Subject), "Kafka", "")
 				if s.Finished.Before(a.Fires) {
 					continue
 				}
 				clustertest.Equal(t, labels, a.Severity, cmp.Or(table[a.Name].Severity, table[problems.OwnAlert(a)].Severity, a.Severity))
-				if s.Finished.Sub(lastFired[labels]) > lifecycle.KeepFiring {
+				if s.Finished.Sub(lastFired[labels]) > alertstate.KeepFiring {
 					notifications = append(notifications, fmt.Sprint(at.Minutes(), " ", labels))
 				}
 				lastFired[labels] = s.Finished
@@ -185,12 +185,12 @@ func playFaults(t *testing.T, table alert.Table, script string, restart func(*li
 				t.Errorf("%s fires on a healthy cluster", firing(s))
 			}
 			if restart != nil {
-				var saved lifecycle.Saved
+				var saved alertstate.Saved
 				data, _ := json.Marshal(tracker.Save(s))
 				if err := json.Unmarshal(data, &saved); err != nil {
 					t.Fatal(err)
 				}
-				if slices.ContainsFunc(lifecycle.ActiveAlerts(saved.Problems), func(a cluster.AlertState) bool { return a.Name == alert.NewFailure.Name }) {
+				if slices.ContainsFunc(alertstate.ActiveAlerts(saved.Problems), func(a cluster.AlertState) bool { return a.Name == alert.NewFailure.Name }) {
 					t.Error("the saved problems have an alert that 0.7.0 does not know")
 				}
 				restart(&saved)
@@ -270,7 +270,7 @@ func TestLaterFailures(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			got, _ := playFaults(t, alert.Defaults(), c.script, nil)
 			clustertest.Equal(t, "notifications", got, c.want)
-			got, _ = playFaults(t, alert.Defaults(), c.script, func(*lifecycle.Saved) {})
+			got, _ = playFaults(t, alert.Defaults(), c.script, func(*alertstate.Saved) {})
 			clustertest.Equal(t, "notifications with restarts", got, c.want)
 		})
 	}
@@ -312,7 +312,7 @@ func TestLaterFailureKeepsItsDelay(t *testing.T) {
 	old := cluster.AlertState{Name: alert.UnderMinISR.Name, Start: clustertest.T0}
 	later := cluster.AlertState{Name: old.Name, Start: old.Start.Add(time.Hour), Active: true, Later: &cluster.LaterFailure{}}
 	for _, states := range [][]cluster.AlertState{{old, later}, {later, old}} {
-		clustertest.Equal(t, "start", lifecycle.ActiveAlerts([]cluster.Problem{{Alerts: states}})[0].Start, later.Start)
+		clustertest.Equal(t, "start", alertstate.ActiveAlerts([]cluster.Problem{{Alerts: states}})[0].Start, later.Start)
 	}
 }
 
@@ -336,7 +336,7 @@ func TestAcceptedOutageIsNoNews(t *testing.T) {
 }
 
 func TestUpgradeIsNoNews(t *testing.T) {
-	got, _ := playFaults(t, alert.Defaults(), "10m down1 down2, 2m blind, 10m down1 down2", func(saved *lifecycle.Saved) {
+	got, _ := playFaults(t, alert.Defaults(), "10m down1 down2, 2m blind, 10m down1 down2", func(saved *alertstate.Saved) {
 		if saved.At.Sub(clustertest.T0) <= 10*time.Minute {
 			saved.Failures = nil
 			saved.Fired = nil
@@ -359,12 +359,12 @@ func TestStateOfPreviousRelease(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		var earlier lifecycle.Saved
+		var earlier alertstate.Saved
 		if err := json.Unmarshal(data, &earlier); err != nil {
 			t.Fatal(err)
 		}
 		upgrades := 0
-		got, last := playFaults(t, alert.Defaults(), script, func(saved *lifecycle.Saved) {
+		got, last := playFaults(t, alert.Defaults(), script, func(saved *alertstate.Saved) {
 			if saved.At.Equal(earlier.At) {
 				*saved = earlier
 				upgrades++
@@ -373,8 +373,8 @@ func TestStateOfPreviousRelease(t *testing.T) {
 		want, twin := playFaults(t, alert.Defaults(), script, nil)
 		clustertest.Equal(t, name+": upgrades", upgrades, 1)
 		clustertest.Equal(t, name+": notifications", got, want)
-		for i, a := range lifecycle.ActiveAlerts(twin.Problems) {
-			clustertest.Equal(t, name+": "+a.Name, lifecycle.ActiveAlerts(last.Problems)[i].Fires.Equal(a.Fires), true)
+		for i, a := range alertstate.ActiveAlerts(twin.Problems) {
+			clustertest.Equal(t, name+": "+a.Name, alertstate.ActiveAlerts(last.Problems)[i].Fires.Equal(a.Fires), true)
 		}
 	}
 }
@@ -422,6 +422,6 @@ func TestLaterFailureComesFirst(t *testing.T) {
 	} {
 		_, s := playFaults(t, alert.Defaults(), script, nil)
 		a := s.Problems[0].ActiveAlerts()[0]
-		clustertest.WantText(t, problems.Diagnose(s, "")[lifecycle.AlertKey{Name: a.Name, Subject: a.Subject}].Explanation(), pattern)
+		clustertest.WantText(t, problems.Diagnose(s, "")[alertstate.AlertKey{Name: a.Name, Subject: a.Subject}].Explanation(), pattern)
 	}
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
@@ -39,12 +39,12 @@ func (t *Tracker) ignores(key cluster.ProblemKey) bool {
 }
 
 // Save returns what Restore needs. The snapshot is that of the last update.
-func (t *Tracker) Save(s *cluster.Snapshot) lifecycle.Saved { return t.engine.Save(s) }
+func (t *Tracker) Save(s *cluster.Snapshot) alertstate.Saved { return t.engine.Save(s) }
 
 // SaveOnly returns what Restore needs to continue a single problem, if there is one with this key.
-func (t *Tracker) SaveOnly(key cluster.ProblemKey, now time.Time) lifecycle.Saved {
+func (t *Tracker) SaveOnly(key cluster.ProblemKey, now time.Time) alertstate.Saved {
 	return t.engine.SaveOnly(key, now)
 }
 
 // Restore restores saved problems before the first Update.
-func (t *Tracker) Restore(saved lifecycle.Saved, now time.Time) { t.engine.Restore(kinds, saved, now) }
+func (t *Tracker) Restore(saved alertstate.Saved, now time.Time) { t.engine.Restore(kinds, saved, now) }

@@ -11,10 +11,10 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
@@ -337,11 +337,11 @@ func TestVerdictUnobservedProblem(t *testing.T) {
 // restore returns problems that were saved at the time of a snapshot and restored later.
 func restore(t *testing.T, s *cluster.Snapshot, later time.Duration) *problems.Tracker {
 	t.Helper()
-	data, err := json.Marshal(lifecycle.Saved{At: s.Finished, Problems: s.Problems})
+	data, err := json.Marshal(alertstate.Saved{At: s.Finished, Problems: s.Problems})
 	if err != nil {
 		t.Fatal(err)
 	}
-	var saved lifecycle.Saved
+	var saved alertstate.Saved
 	if err := json.Unmarshal(data, &saved); err != nil {
 		t.Fatal(err)
 	}
@@ -487,7 +487,7 @@ func TestSinglePollToleratesOnlyWhatIsKnownToBeNew(t *testing.T) {
 			s := clustertest.NewSnapshot(0, clustertest.Partitions(p), clustertest.Brokers("up up")...)
 			s.IsSinglePoll = c.isSinglePoll
 			w := problemstest.NewWatched()
-			w.Problems.Restore(lifecycle.Saved{At: c.savedAt}, s.Finished)
+			w.Problems.Restore(alertstate.Saved{At: c.savedAt}, s.Finished)
 			w.Poll(s)
 			if len(s.Problems) != 1 || s.Verdict() != c.want {
 				t.Errorf("%s: got %s with %v, want %s", name, s.Verdict(), s.Problems, c.want)

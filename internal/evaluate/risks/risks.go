@@ -11,7 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -59,11 +59,11 @@ type Tracker struct {
 	Table    alert.Table
 	Accepted config.Risks
 
-	findings lifecycle.Tracker
+	findings alertstate.Tracker
 }
 
 // Restore restores the findings of an earlier process before the first Update.
-func (r *Tracker) Restore(saved lifecycle.Saved, now time.Time) {
+func (r *Tracker) Restore(saved alertstate.Saved, now time.Time) {
 	r.findings.Restore(saved, now, func(*cluster.Problem) {})
 }
 
@@ -73,13 +73,13 @@ func (r *Tracker) Update(s *cluster.Snapshot) (risks []cluster.Risk, started, en
 		r.Table = alert.Defaults()
 	}
 	isUnchecked := map[cluster.ProblemKey]bool{}
-	detection := &lifecycle.Detection{Snapshot: s, Alerts: r.Table, Sees: func(p *cluster.Problem) bool { return !isUnchecked[p.Key] }}
+	detection := &alertstate.Detection{Snapshot: s, Alerts: r.Table, Sees: func(p *cluster.Problem) bool { return !isUnchecked[p.Key] }}
 	var found []cluster.Problem
 	for _, check := range riskChecks {
 		a := r.assess(s, check, found)
 		if a.Finding != nil {
 			found = append(found, *a.Finding)
-			finding := &lifecycle.Finding{Problem: *a.Finding}
+			finding := &alertstate.Finding{Problem: *a.Finding}
 			finding.CompleteConditions(r.Table)
 			detection.Found = append(detection.Found, finding)
 		}

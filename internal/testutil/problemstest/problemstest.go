@@ -8,7 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
@@ -80,7 +80,7 @@ func DetectorOf(s *cluster.Snapshot, kinds ...detect.Kind) (last *detect.Detecto
 
 // IsFiring reports whether an alert fires for a snapshot.
 func IsFiring(s *cluster.Snapshot, want *alert.Alert) bool {
-	return slices.ContainsFunc(lifecycle.ActiveAlerts(s.Problems), func(a cluster.AlertState) bool {
+	return slices.ContainsFunc(alertstate.ActiveAlerts(s.Problems), func(a cluster.AlertState) bool {
 		// This is what the rules compare.
 		return a.Name == want.Name && s.Finished.Sub(a.Start) >= want.After
 	})

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 )
 
@@ -39,7 +39,7 @@ func (w *Watched) Restart(t *testing.T, now time.Time) {
 		t.Fatal(err)
 	}
 	history = cluster.SavedHistory{}
-	saved = lifecycle.Saved{}
+	saved = alertstate.Saved{}
 	if err := json.Unmarshal(data, &[]any{&history, &saved}); err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/explain"
 	"github.com/evenkeel/evenkeel/internal/util/security"
@@ -100,15 +100,15 @@ func checkAddresses(d *detect.Detector) {
 
 // manyDownCulprits counts brokers that stop later only indirectly, unless they are many by themselves. Each of them has
 // KafkaBrokerDown, as on a healthy cluster.
-func manyDownCulprits(d *detect.Detector) (all []lifecycle.Observation) {
+func manyDownCulprits(d *detect.Detector) (all []alertstate.Observation) {
 	isReported := func(id int32) bool {
 		return d.IsReported(alert.ManyBrokersDown, detect.BrokerCulprit(id, cluster.KindBroker))
 	}
 	areMany := d.AreMany(slices.DeleteFunc(slices.Clone(d.Down), isReported))
 	for _, id := range d.Down {
-		all = append(all, lifecycle.Observation{Culprit: detect.BrokerCulprit(id, ""), IsIndirect: true})
+		all = append(all, alertstate.Observation{Culprit: detect.BrokerCulprit(id, ""), IsIndirect: true})
 		if areMany || isReported(id) {
-			all = append(all, lifecycle.Observation{Culprit: detect.BrokerCulprit(id, cluster.KindBroker)})
+			all = append(all, alertstate.Observation{Culprit: detect.BrokerCulprit(id, cluster.KindBroker)})
 		}
 	}
 	return all

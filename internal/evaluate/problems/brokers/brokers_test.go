@@ -15,8 +15,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/explain"
 	"github.com/evenkeel/evenkeel/internal/run/config"
@@ -142,7 +142,7 @@ func TestAllBrokersHang(t *testing.T) {
 		w.Poll(s)
 	}
 	p := w.Last.Problem(cluster.KeyBrokersDown)
-	if alerts := lifecycle.ActiveAlerts(w.Last.Problems); len(alerts) != 1 || p.Reason == "" || p.Advice.Has("start brokers") {
+	if alerts := alertstate.ActiveAlerts(w.Last.Problems); len(alerts) != 1 || p.Reason == "" || p.Advice.Has("start brokers") {
 		t.Errorf("got alerts %v, problem %#v", alerts, p)
 	}
 }
@@ -219,7 +219,7 @@ func TestSlowBroker(t *testing.T) {
 			}
 			counters.Observe(s, activity.Changes{})
 			current, _, _ := tracker.Update(s)
-			fires = fires || slices.ContainsFunc(lifecycle.ActiveAlerts(current), func(a cluster.AlertState) bool { return a.Fires.Before(s.Finished) })
+			fires = fires || slices.ContainsFunc(alertstate.ActiveAlerts(current), func(a cluster.AlertState) bool { return a.Fires.Before(s.Finished) })
 		}
 		clustertest.Equal(t, name, fires, c.fires)
 	}

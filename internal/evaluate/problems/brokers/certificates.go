@@ -7,7 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 )
 
@@ -38,7 +38,7 @@ func checkCertificates(d *detect.Detector) {
 			// Certificates that expire on one day were usually issued together.
 			for _, c := range expiring {
 				name := fmt.Sprintf("%s certificate that expires on %s", role, c.NotAfter.UTC().Format(time.DateOnly))
-				p.Culprits = append(p.Culprits, lifecycle.Observation{Culprit: lifecycle.Culprit{Name: name}})
+				p.Culprits = append(p.Culprits, alertstate.Observation{Culprit: alertstate.Culprit{Name: name}})
 			}
 		}
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 )
 
@@ -151,15 +151,15 @@ func waitsForFollowers(d *detect.Detector, p, _ *detect.Finding) bool {
 	return p.Key.Item == string(cluster.SourceOffsets) && d.Impacts.BlockedLeaders[p.Brokers[0]]
 }
 
-func downBrokers(d *detect.Detector, _ *cluster.Problem) []lifecycle.Observation {
+func downBrokers(d *detect.Detector, _ *cluster.Problem) []alertstate.Observation {
 	return d.NodeCulprits(cluster.BrokerIDs(d.Snapshot, func(b *cluster.Broker) bool { return d.Impacts.DownTogether[b.ID] }))
 }
 
-func slowLeaders(d *detect.Detector, p *cluster.Problem) []lifecycle.Observation {
+func slowLeaders(d *detect.Detector, p *cluster.Problem) []alertstate.Observation {
 	return d.NodeCulprits(p.SeenAt)
 }
 
-func unprobedBrokers(d *detect.Detector, _ *cluster.Problem) []lifecycle.Observation {
+func unprobedBrokers(d *detect.Detector, _ *cluster.Problem) []alertstate.Observation {
 	if d.Snapshot.Probing == nil {
 		return nil
 	}

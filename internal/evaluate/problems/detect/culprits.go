@@ -5,17 +5,17 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 )
 
 // observe returns the culprits of one of a problem's conditions.
-func (d *Detector) observe(p *lifecycle.Finding, condition cluster.AlertState) []lifecycle.Observation {
+func (d *Detector) observe(p *alertstate.Finding, condition cluster.AlertState) []alertstate.Observation {
 	all := d.culpritsOf(&p.Problem)
 	switch {
 	case d.IsBuiltIn:
 		// Objections are about the servers of a problem, and must not depend on what has been reported.
 	case condition.Name == alert.Offline.Name, condition.Name == alert.UnderMinISR.Name:
-		all = slices.DeleteFunc(all, func(o lifecycle.Observation) bool { return !o.IsIndirect })
+		all = slices.DeleteFunc(all, func(o alertstate.Observation) bool { return !o.IsIndirect })
 		return append(d.outageCulprits(p.Key, condition.Name), all...)
 	case p.Key.Kind == cluster.KindGroup:
 		// A group that is losing messages is behind, however late evenkeel can prove its lag.
@@ -32,7 +32,7 @@ func (d *Detector) observe(p *lifecycle.Finding, condition cluster.AlertState) [
 }
 
 // excuseOf returns why a node is expected to be among the culprits of a problem, or a zero value.
-func (d *Detector) excuseOf(p *lifecycle.Finding, node string) cluster.Decision {
+func (d *Detector) excuseOf(p *alertstate.Finding, node string) cluster.Decision {
 	if d.IsAnnounced(node) {
 		return cluster.Decision{Rule: cluster.RuleMaintenance, Time: cluster.AnnouncementOf(d.Snapshot, node).Until}
 	}
@@ -43,33 +43,33 @@ func (d *Detector) excuseOf(p *lifecycle.Finding, node string) cluster.Decision 
 }
 
 // culpritsOf returns the culprits of a problem. By default, these are its brokers, or else the problem itself.
-func (d *Detector) culpritsOf(p *cluster.Problem) []lifecycle.Observation {
+func (d *Detector) culpritsOf(p *cluster.Problem) []alertstate.Observation {
 	all := d.NodeCulprits(p.Brokers)
 	if find := d.kinds.Of(p.Key).Culprits; find != nil {
 		all = find(d, p)
 	}
 	if len(all) == 0 {
-		return []lifecycle.Observation{{Culprit: ProblemCulprit(p)}}
+		return []alertstate.Observation{{Culprit: ProblemCulprit(p)}}
 	}
 	return all
 }
 
-func ProblemCulprit(p *cluster.Problem) lifecycle.Culprit {
-	return lifecycle.Culprit{Name: p.Key.String()}
+func ProblemCulprit(p *cluster.Problem) alertstate.Culprit {
+	return alertstate.Culprit{Name: p.Key.String()}
 }
 
-func TopicCulprit(name string) lifecycle.Culprit { return lifecycle.Culprit{Name: "topic " + name} }
+func TopicCulprit(name string) alertstate.Culprit { return alertstate.Culprit{Name: "topic " + name} }
 
-func BrokerCulprit(id int32, fault cluster.ProblemKind) lifecycle.Culprit {
+func BrokerCulprit(id int32, fault cluster.ProblemKind) alertstate.Culprit {
 	node := cluster.NodeName(id)
-	return lifecycle.Culprit{Name: "broker " + node, Node: node, Fault: string(fault)}
+	return alertstate.Culprit{Name: "broker " + node, Node: node, Fault: string(fault)}
 }
 
-func (d *Detector) NodeCulprit(node string) lifecycle.Observation {
-	return lifecycle.Observation{Culprit: lifecycle.Culprit{Name: cluster.NameNodes(d.Snapshot, []string{node}), Node: node}}
+func (d *Detector) NodeCulprit(node string) alertstate.Observation {
+	return alertstate.Observation{Culprit: alertstate.Culprit{Name: cluster.NameNodes(d.Snapshot, []string{node}), Node: node}}
 }
 
-func (d *Detector) NodeCulprits(ids []int32) (all []lifecycle.Observation) {
+func (d *Detector) NodeCulprits(ids []int32) (all []alertstate.Observation) {
 	for _, id := range ids {
 		all = append(all, d.NodeCulprit(cluster.NodeName(id)))
 	}
@@ -77,6 +77,6 @@ func (d *Detector) NodeCulprits(ids []int32) (all []lifecycle.Observation) {
 }
 
 // WholeCluster adds up the occurrences of a problem whose brokers take turns.
-func WholeCluster(_ *Detector, p *cluster.Problem) []lifecycle.Observation {
-	return []lifecycle.Observation{{Culprit: ProblemCulprit(p), IsIndirect: true}}
+func WholeCluster(_ *Detector, p *cluster.Problem) []alertstate.Observation {
+	return []alertstate.Observation{{Culprit: ProblemCulprit(p), IsIndirect: true}}
 }

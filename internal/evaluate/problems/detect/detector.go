@@ -7,7 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -31,7 +31,7 @@ type Detector struct {
 	OnlyGroups bool
 	// Problems contains what the checks have added so far, and before contains the problems of the last poll.
 	Problems []*Finding
-	Before   *lifecycle.Tracker
+	Before   *alertstate.Tracker
 
 	Impacts *impacts
 	// Brokers is the number of brokers that have replicas and are expected to run, and down lists those that do not.
@@ -48,12 +48,12 @@ type Detector struct {
 	// kind is the one that is being checked.
 	kind *Kind
 	// configured knows which failures have been reported. It is the tracker that has the configured alerts.
-	configured *lifecycle.Tracker
+	configured *alertstate.Tracker
 	accepted   config.Risks
 	// ignores reports whether a problem is turned off.
 	ignores func(cluster.ProblemKey) bool
 	// early contains the problems that are too new to be shown. Their time counts if they keep coming back.
-	early []*lifecycle.Finding
+	early []*alertstate.Finding
 	// lacksGroup reports whether a group is known to be absent. lackedGroup is that of the last poll, or nil.
 	lacksGroup  func(name string) bool
 	lackedGroup func(name string) bool
@@ -74,12 +74,12 @@ func (d *Detector) runChecks() {
 }
 
 // detection returns what the checks have found.
-func (d *Detector) detection() *lifecycle.Detection {
-	found := make([]*lifecycle.Finding, len(d.Problems))
+func (d *Detector) detection() *alertstate.Detection {
+	found := make([]*alertstate.Finding, len(d.Problems))
 	for i, p := range d.Problems {
-		found[i] = (*lifecycle.Finding)(p)
+		found[i] = (*alertstate.Finding)(p)
 	}
-	detection := &lifecycle.Detection{
+	detection := &alertstate.Detection{
 		Snapshot:  d.Snapshot,
 		Alerts:    d.Alerts,
 		Found:     found,
@@ -134,7 +134,7 @@ func (d *Detector) Add(p cluster.Problem) *Finding { return d.AddFinding(Finding
 // severity is SeverityInfo.
 func (d *Detector) AddFinding(p Finding) *Finding {
 	d.kind.complete(&p.Problem)
-	(*lifecycle.Finding)(&p).CompleteConditions(d.Alerts)
+	(*alertstate.Finding)(&p).CompleteConditions(d.Alerts)
 	d.Problems = append(d.Problems, &p)
 	return &p
 }
@@ -142,7 +142,7 @@ func (d *Detector) AddFinding(p Finding) *Finding {
 // AddEarly adds a problem of the kind that is being checked to the early ones.
 func (d *Detector) AddEarly(p Finding) {
 	d.kind.complete(&p.Problem)
-	d.early = append(d.early, (*lifecycle.Finding)(&p))
+	d.early = append(d.early, (*alertstate.Finding)(&p))
 }
 
 // AddWithImpact adds a problem with the effects that are assigned to its key. Effects on clients have
@@ -171,7 +171,7 @@ func (d *Detector) AddWithImpact(p Finding) *Finding {
 }
 
 // IsReported reports whether an alert has already reported a culprit.
-func (d *Detector) IsReported(a *alert.Alert, c lifecycle.Culprit) bool {
+func (d *Detector) IsReported(a *alert.Alert, c alertstate.Culprit) bool {
 	return d.configured.IsReported(a, c)
 }
 

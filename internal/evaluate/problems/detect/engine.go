@@ -6,7 +6,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -35,7 +35,7 @@ type Settings struct {
 //
 // Overrides change which problems exist, so the objections come from a run of their own without any. That run is the
 // first, because advice depends on the objections.
-func (e *Engine) Update(s *cluster.Snapshot, c Settings) lifecycle.Result {
+func (e *Engine) Update(s *cluster.Snapshot, c Settings) alertstate.Result {
 	builtIn := e.newDetector(s, c)
 	builtIn.IsBuiltIn = true
 	builtIn.Alerts = BuiltInAlerts
@@ -61,22 +61,22 @@ func (e *Engine) newDetector(s *cluster.Snapshot, c Settings) *Detector {
 }
 
 // Save returns what Restore needs. The snapshot is that of the last update.
-func (e *Engine) Save(s *cluster.Snapshot) lifecycle.Saved {
+func (e *Engine) Save(s *cluster.Snapshot) alertstate.Saved {
 	saved := e.configured.tracker.Save(s.Problems, s.Finished)
 	saved.BuiltIn = new(e.builtIn.tracker.Save(e.builtIn.tracker.Problems(), s.Finished))
 	return saved
 }
 
 // SaveOnly returns what Restore needs to continue a single problem, if there is one with this key.
-func (e *Engine) SaveOnly(key cluster.ProblemKey, now time.Time) lifecycle.Saved {
+func (e *Engine) SaveOnly(key cluster.ProblemKey, now time.Time) alertstate.Saved {
 	if p := e.configured.tracker.Problem(key); p != nil {
-		return lifecycle.Saved{At: now, Problems: []cluster.Problem{*p}}
+		return alertstate.Saved{At: now, Problems: []cluster.Problem{*p}}
 	}
-	return lifecycle.Saved{}
+	return alertstate.Saved{}
 }
 
 // Restore restores saved problems before the first update.
-func (e *Engine) Restore(kinds Table, saved lifecycle.Saved, now time.Time) {
+func (e *Engine) Restore(kinds Table, saved alertstate.Saved, now time.Time) {
 	complete := func(p *cluster.Problem) { kinds.Of(p.Key).complete(p) }
 	e.builtIn.tracker.Restore(*cmp.Or(saved.BuiltIn, &saved), now, complete)
 	e.configured.tracker.Restore(saved, now, complete)
@@ -84,13 +84,13 @@ func (e *Engine) Restore(kinds Table, saved lifecycle.Saved, now time.Time) {
 
 // pipeline is the state of the stages that turn snapshots into problems.
 type pipeline struct {
-	tracker        lifecycle.Tracker
+	tracker        alertstate.Tracker
 	lackedGroup    func(name string) bool
 	lastUnreadable time.Time
 }
 
 // run runs the stages in order.
-func (p *pipeline) run(d *Detector) lifecycle.Result {
+func (p *pipeline) run(d *Detector) alertstate.Result {
 	d.Before = &p.tracker
 	d.lackedGroup = p.lackedGroup
 	if !d.PartitionsKnown() {

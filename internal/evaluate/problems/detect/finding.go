@@ -6,11 +6,11 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 )
 
 // Finding is a problem with what only matters for its detection.
-type Finding lifecycle.Finding
+type Finding alertstate.Finding
 
 // SetCause records the state of a server, and the error behind it, which may be nil.
 func (p *Finding) SetCause(state string, err error) {

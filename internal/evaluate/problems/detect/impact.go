@@ -8,7 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -103,7 +103,7 @@ type impacts struct {
 	circumstances
 	snapshot   *cluster.Snapshot
 	accepted   config.Risks
-	configured *lifecycle.Tracker
+	configured *alertstate.Tracker
 	registered map[int32]bool
 	byCause    map[cluster.ProblemKey]*impact
 	// Outages contains the partitions that are offline or below their minimum ISR.
@@ -113,9 +113,9 @@ type impacts struct {
 	// sharesOf caches findShares, because an outage can have 100,000 partitions.
 	sharesOf func(brokerFault) brokerShares
 	// culpritsOf caches findCulprits.
-	culpritsOf func(brokerFault) []lifecycle.Culprit
+	culpritsOf func(brokerFault) []alertstate.Culprit
 	// offline counts the offline partitions of each broker, and of each topic that has too few replicas.
-	offline map[lifecycle.Culprit]lifecycle.OfflineReplicas
+	offline map[alertstate.Culprit]alertstate.OfflineReplicas
 	// BlockedLeaders lead a partition that is below its minimum ISR.
 	BlockedLeaders map[int32]bool
 }
@@ -140,7 +140,7 @@ func (d *Detector) newImpacts(c circumstances) *impacts {
 		byCause:        map[cluster.ProblemKey]*impact{},
 		Outages:        map[cluster.PartitionName]Outage{},
 		Groups:         map[string][]Outage{},
-		offline:        map[lifecycle.Culprit]lifecycle.OfflineReplicas{},
+		offline:        map[alertstate.Culprit]alertstate.OfflineReplicas{},
 		BlockedLeaders: map[int32]bool{},
 	}
 	i.sharesOf = cached(i.findShares)
@@ -270,8 +270,8 @@ func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 			}
 		}
 	}
-	count := func(c lifecycle.Culprit) {
-		i.offline[c] = lifecycle.OfflineReplicas{Count: i.offline[c].Count + 1, Problem: causes[0]}
+	count := func(c alertstate.Culprit) {
+		i.offline[c] = alertstate.OfflineReplicas{Count: i.offline[c].Count + 1, Problem: causes[0]}
 	}
 	for _, id := range p.Replicas {
 		_, fault := i.faultOf(p, id)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 )
 
 // Inhibition hides a problem while its cause has an enabled alert. It never ends an alert that has fired.
@@ -71,7 +71,7 @@ func (d *Detector) inhibits(rule Inhibition, p, cause *Finding) bool {
 
 // MayReplace is false if overrides have made an alert too slow or too mild to replace that of an effect.
 func (d *Detector) MayReplace(name string, effect *Finding) bool {
-	return lifecycle.MayCover(d.Alerts,
+	return alertstate.MayCover(d.Alerts,
 		cluster.AlertState{Name: name, Severity: d.Alerts[name].Severity},
 		cluster.AlertState{Name: effect.Alert, Severity: cmp.Or(d.Alerts[effect.Alert].Severity, effect.ObjectiveSeverity)},
 	)

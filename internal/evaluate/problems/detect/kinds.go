@@ -7,7 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 )
 
 // Kind declares a kind of problem.
@@ -21,7 +21,7 @@ type Kind struct {
 	// Sees reports whether the snapshot has the data in which check would find a problem. Otherwise the problem stays.
 	Sees func(*Detector, *cluster.Problem) bool
 	// Culprits returns the servers or topics that cause a problem. If it is nil, these are the problem's brokers.
-	Culprits func(*Detector, *cluster.Problem) []lifecycle.Observation
+	Culprits func(*Detector, *cluster.Problem) []alertstate.Observation
 	// Refine changes the problems after all checks and inhibitions have run. It may be nil.
 	Refine func(*Detector)
 	// Finish returns all problems as they are shown, including those that could not be checked. It may be nil.

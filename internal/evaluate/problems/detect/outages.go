@@ -7,7 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 )
 
 // Outage is a partition that is offline or below its minimum ISR.
@@ -46,7 +46,7 @@ func dependencies(g *cluster.Group, offsetsTopic *cluster.Topic) iter.Seq[cluste
 // of most nodes leaves nobody to report them.
 func (i *impacts) addUncontrolled(metadata *cluster.TopicMetadata) {
 	causes := []cluster.ProblemKey{cluster.KeyController}
-	start := i.StartOf(alert.NoController, lifecycle.Culprit{Name: cluster.KeyController.String()})
+	start := i.StartOf(alert.NoController, alertstate.Culprit{Name: cluster.KeyController.String()})
 	for t, p := range metadata.Partitions() {
 		lost := 0
 		for _, id := range p.Replicas {

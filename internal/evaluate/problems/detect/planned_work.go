@@ -9,7 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 )
 
 // IsAnnounced reports whether a node is expected to be down or catching up. That never makes an objection go away.
@@ -170,5 +170,5 @@ func (d *Detector) markOverdue(p *Finding, a *cluster.Announcement) {
 	// Without a maintenance, one missing voter of five is only information.
 	p.Severity = cluster.SeverityWarning
 	p.Excuse = cluster.Decision{}
-	(*lifecycle.Finding)(p).CompleteConditions(d.Alerts)
+	(*alertstate.Finding)(p).CompleteConditions(d.Alerts)
 }

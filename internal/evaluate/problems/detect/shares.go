@@ -7,16 +7,16 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 )
 
 // share identifies the partitions that one broker or topic has taken offline, or below their minimum ISR.
 type share struct {
 	alert   *alert.Alert
-	culprit lifecycle.Culprit
+	culprit alertstate.Culprit
 }
 
-func (d *Detector) outageCulprits(cause cluster.ProblemKey, name string) (all []lifecycle.Observation) {
+func (d *Detector) outageCulprits(cause cluster.ProblemKey, name string) (all []alertstate.Observation) {
 	for s, partitions := range d.Impacts.Of(cause).shares {
 		if s.alert.Name != name || partitions.Count == 0 {
 			continue
@@ -25,7 +25,7 @@ func (d *Detector) outageCulprits(cause cluster.ProblemKey, name string) (all []
 		if s.alert == alert.Offline {
 			own = impact{Offline: *partitions}
 		}
-		all = append(all, lifecycle.Observation{Culprit: s.culprit, Effect: own.effects()[0], Partitions: partitions.Count})
+		all = append(all, alertstate.Observation{Culprit: s.culprit, Effect: own.effects()[0], Partitions: partitions.Count})
 	}
 	return all
 }
@@ -43,7 +43,7 @@ func (i *impacts) Laggard(a *alert.Alert, link cluster.Link) int32 {
 }
 
 // StartOf returns since when a culprit of this poll has been causing an alert's condition.
-func (i *impacts) StartOf(a *alert.Alert, c lifecycle.Culprit) time.Time {
+func (i *impacts) StartOf(a *alert.Alert, c alertstate.Culprit) time.Time {
 	return cmp.Or(i.configured.Start(a, c), i.snapshot.Finished)
 }
 
@@ -102,8 +102,8 @@ func (i *impacts) addOutage(o Outage, p *cluster.Partition, lacking []int32, isA
 }
 
 // findCulprits returns a broker with and without its fault. Each failed log directory is a fault of its own.
-func (i *impacts) findCulprits(f brokerFault) []lifecycle.Culprit {
-	all := slices.Compact([]lifecycle.Culprit{BrokerCulprit(f.broker, ""), BrokerCulprit(f.broker, f.fault)})
+func (i *impacts) findCulprits(f brokerFault) []alertstate.Culprit {
+	all := slices.Compact([]alertstate.Culprit{BrokerCulprit(f.broker, ""), BrokerCulprit(f.broker, f.fault)})
 	if f.fault != cluster.KindLogDir {
 		return all
 	}

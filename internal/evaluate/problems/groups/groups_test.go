@@ -8,7 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/evaluate/risks"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
@@ -69,7 +69,7 @@ func TestGroupStuckBeforeFirstPoll(t *testing.T) {
 	s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{g}})
 	var tracker problems.Tracker
 	current, _, _ := tracker.Update(s)
-	clustertest.Equal(t, "fires", lifecycle.ActiveAlerts(current)[0].Fires, s.Finished)
+	clustertest.Equal(t, "fires", alertstate.ActiveAlerts(current)[0].Fires, s.Finished)
 }
 
 func TestLongerObjectiveIsNoAdviceAgainstLoss(t *testing.T) {

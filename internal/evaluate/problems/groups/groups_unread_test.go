@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
 )
@@ -25,7 +25,7 @@ func TestQuietResolvesEveryAlert(t *testing.T) {
 			w := problemstest.NewWatched()
 			w.Problems.Ignores = func(_ cluster.ProblemSubject, name string) bool { return name == quiet }
 			saved := cluster.Problem{Key: cluster.GroupKey("g"), Severity: cluster.SeverityWarning, Since: clustertest.T0, Lasts: c.lasts}
-			w.Problems.Restore(lifecycle.Saved{At: clustertest.T0, Problems: []cluster.Problem{saved}}, clustertest.T0)
+			w.Problems.Restore(alertstate.Saved{At: clustertest.T0, Problems: []cluster.Problem{saved}}, clustertest.T0)
 			for i := range 3 {
 				s := clustertest.NewSnapshot(time.Duration(i)*time.Minute, clustertest.Metadata(), clustertest.Brokers("up")...)
 				s.Groups = cluster.NewResult(&c.groups)

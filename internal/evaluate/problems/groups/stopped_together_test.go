@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
@@ -31,7 +31,7 @@ func TestGroupsStopTogether(t *testing.T) {
 	s.Groups = cluster.NewResult(&cluster.Groups{Groups: groups})
 	s.Problems = problemstest.Problems(s)
 
-	clustertest.Equal(t, "alerts", len(lifecycle.ActiveAlerts(s.Problems)), 32)
+	clustertest.Equal(t, "alerts", len(alertstate.ActiveAlerts(s.Problems)), 32)
 	for i, g := range groups {
 		reason := s.Problem(cluster.GroupKey(g.Name)).Reason
 		for word, want := range map[string]bool{"29": i < 30, "10.0.0.7": i < 30, "orders": i < 30, "own-": false, "broker": false} {

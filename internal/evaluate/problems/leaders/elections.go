@@ -9,7 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/explain"
 )
@@ -36,7 +36,7 @@ func checkImbalance(d *detect.Detector) {
 	}
 	for id, since := range d.Snapshot.History.ElectableSince {
 		start := slices.MaxFunc([]time.Time{since, p.DelayStart}, time.Time.Compare)
-		p.Culprits = append(p.Culprits, lifecycle.Observation{Culprit: detect.BrokerCulprit(id, ""), DelayStart: start})
+		p.Culprits = append(p.Culprits, alertstate.Observation{Culprit: detect.BrokerCulprit(id, ""), DelayStart: start})
 	}
 	if d.Snapshot.Finished.Before(d.Snapshot.PausedUntil) {
 		p.Excuse = cluster.Decision{Rule: cluster.RulePause, Time: d.Snapshot.PausedUntil}

@@ -4,7 +4,7 @@ package leaders
 import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 )
 
@@ -48,6 +48,6 @@ var Kinds = detect.Table{
 	},
 }
 
-func electableBrokers(d *detect.Detector, _ *cluster.Problem) []lifecycle.Observation {
+func electableBrokers(d *detect.Detector, _ *cluster.Problem) []alertstate.Observation {
 	return d.NodeCulprits(d.Snapshot.History.Electable)
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/explain"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
@@ -287,7 +287,7 @@ func isQuorumRisk(e cluster.Effect) bool { return e.Text == noSpareController }
 
 // seesQuorum also ends a risk to the quorum once that is lost, unless its alert has fired.
 func seesQuorum(d *detect.Detector, p *cluster.Problem) bool {
-	hasFired := d.Before.IsFiring(lifecycle.AlertKey{Name: alert.QuorumAtRisk.Name})
+	hasFired := d.Before.IsFiring(alertstate.AlertKey{Name: alert.QuorumAtRisk.Name})
 	if !hasFired && hasLostQuorum(d) && d.MayReplace(alert.NoController.Name, &detect.Finding{Problem: *p}) {
 		return true
 	}

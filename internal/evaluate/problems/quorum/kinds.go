@@ -7,7 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 )
 
@@ -130,7 +130,7 @@ func votersAreBrokers(d *detect.Detector, _, cause *detect.Finding) bool {
 	return len(missing) > 0 && cause.Key == cluster.BrokerKey(missing[0].ID) && len(slices.DeleteFunc(missing, func(voter cluster.QuorumReplica) bool { return hasBrokerAlert(d, voter) })) == 0
 }
 
-func missingVoters(d *detect.Detector, _ *cluster.Problem) (all []lifecycle.Observation) {
+func missingVoters(d *detect.Detector, _ *cluster.Problem) (all []alertstate.Observation) {
 	q, ok := d.Snapshot.Quorum.Get()
 	if !ok {
 		return nil
@@ -142,7 +142,7 @@ func missingVoters(d *detect.Detector, _ *cluster.Problem) (all []lifecycle.Obse
 }
 
 // missingServers returns no server for a loss of the quorum, which no restart should cause.
-func missingServers(d *detect.Detector, p *cluster.Problem) (all []lifecycle.Observation) {
+func missingServers(d *detect.Detector, p *cluster.Problem) (all []alertstate.Observation) {
 	if p.Alert != alert.ZooKeeperQuorumAtRisk.Name || d.Snapshot.Ensemble == nil {
 		return nil
 	}
@@ -152,7 +152,7 @@ func missingServers(d *detect.Detector, p *cluster.Problem) (all []lifecycle.Obs
 	}
 	// A server that is not configured may be missing, too.
 	if serving, known := e.ServingVoters(); known && serving+len(all) < e.ExpectedVoters() {
-		all = append(all, lifecycle.Observation{Culprit: detect.ProblemCulprit(p)})
+		all = append(all, alertstate.Observation{Culprit: detect.ProblemCulprit(p)})
 	}
 	return all
 }

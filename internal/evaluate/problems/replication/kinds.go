@@ -6,7 +6,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 )
 
@@ -40,7 +40,7 @@ var Kinds = detect.Table{
 
 // laggingBrokers returns the followers that are out of sync, or their leader if that has lost them. It also returns the
 // cluster as a whole if a restart does not explain the lag.
-func laggingBrokers(d *detect.Detector, p *cluster.Problem) []lifecycle.Observation {
+func laggingBrokers(d *detect.Detector, p *cluster.Problem) []alertstate.Observation {
 	s := d.Snapshot
 	if s.Summary == nil {
 		return nil

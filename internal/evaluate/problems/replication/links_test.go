@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
-	"github.com/evenkeel/evenkeel/internal/evaluate/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
@@ -71,7 +71,7 @@ func TestBrokenLink(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var s *cluster.Snapshot
-			var saved lifecycle.Saved
+			var saved alertstate.Saved
 			now := snapshotWith().Finished
 			for _, phase := range c.phases {
 				for range phase.minutes {
@@ -98,7 +98,7 @@ func TestBrokenLink(t *testing.T) {
 }
 
 // updateAfterRestart passes a snapshot to a new tracker, and returns what the next one reads from the state file.
-func updateAfterRestart(t *testing.T, saved lifecycle.Saved, s *cluster.Snapshot) (next lifecycle.Saved) {
+func updateAfterRestart(t *testing.T, saved alertstate.Saved, s *cluster.Snapshot) (next alertstate.Saved) {
 	t.Helper()
 	var tracker problems.Tracker
 	tracker.Restore(saved, s.Started)

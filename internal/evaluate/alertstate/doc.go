@@ -1,4 +1,4 @@
-// Package lifecycle follows problems and risks from poll to poll, and decides which alerts fire for them.
+// Package alertstate follows problems and risks from poll to poll, and decides which alerts fire for them.
 //
 // Its terms are:
 //
@@ -14,4 +14,4 @@
 // (tracker.go), records the occurrences of their failures (failures.go), and applies an ordered list of rules to each
 // failure (rules.go). The checks only supply conditions, culprits, excuses and the relations between problems. Each
 // problem gets the name of the rule that applied.
-package lifecycle
+package alertstate
