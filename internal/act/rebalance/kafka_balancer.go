@@ -27,6 +27,13 @@ func isBalancerOverdue(s *cluster.Snapshot) bool {
 	return false
 }
 
+// isImbalanceRecurring reports whether the imbalance keeps coming back. It then alerts, even if Kafka fixes each
+// occurrence in time.
+func isImbalanceRecurring(s *cluster.Snapshot) bool {
+	p := s.Problem(cluster.KeyImbalance)
+	return p != nil && p.Recurrence != nil
+}
+
 // BalancerOutlook returns the outlook if evenkeel does not elect leaders by itself. Kafka's own balancer gets its turn
 // first. After that, the elect command checks whether an election is safe, and names whatever blocks it. There is no
 // advice unless the snapshot shows an imbalance.
@@ -45,6 +52,8 @@ func BalancerOutlook(s *cluster.Snapshot) cluster.ElectionOutlook {
 	case isBalancerOverdue(s):
 		o.Reason += ", but has not done so"
 		o.Advice = elect
+	case isImbalanceRecurring(s):
+		o.Advice = advice.Do("check lost leadership", "Check the logs of the preferred leaders to find out why they keep losing leadership.")
 	case s.IsSinglePoll:
 		// Without a state file, a command never learns how long the imbalance has lasted.
 		o.Advice = advice.Do("await balancer or elect", "Wait for Kafka. If the leaders are not back after five minutes, run evenkeel elect.")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -20,6 +21,7 @@ func TestBalancerOutlook(t *testing.T) {
 		waits        []time.Duration
 		isSinglePoll bool
 		isUnreadable bool
+		recurrence   *cluster.Recurrence
 		want         []advice.ID
 	}{
 		"unknown balancer":         {waits: []time.Duration{0}, want: await},
@@ -31,12 +33,15 @@ func TestBalancerOutlook(t *testing.T) {
 		"below the threshold":      {},
 		"command":                  {waits: []time.Duration{0}, isSinglePoll: true, want: []advice.ID{"await balancer or elect"}},
 		"command with state":       {waits: []time.Duration{time.Hour}, isSinglePoll: true, want: elect},
+		"recurring":                {waits: []time.Duration{0}, recurrence: &cluster.Recurrence{}, want: []advice.ID{"check lost leadership"}},
+		"recurring and overdue":    {waits: []time.Duration{time.Hour}, recurrence: &cluster.Recurrence{}, want: elect},
 		"unknown leaders":          {waits: []time.Duration{time.Hour}, isUnreadable: true},
 	} {
 		c := newScene(4, 4)
 		s := c.snapshot(c.now)
 		s.LeaderRebalance = tt.balancer
 		s.IsSinglePoll = tt.isSinglePoll
+		s.Problems = []cluster.Problem{{Key: cluster.KeyImbalance, Recurrence: tt.recurrence}}
 		s.History.Imbalanced = len(tt.waits)
 		s.History.ElectableSince = map[int32]time.Time{}
 		for broker, wait := range tt.waits {
