@@ -345,3 +345,19 @@ func (r *pollState) countProbe(target string, probe cluster.Probe) []cluster.Fau
 	}
 	return []cluster.Fault{{Target: target, Reason: string(probe.Status), Err: probe.Err}}
 }
+
+// answering returns the registered brokers that answered their probe. Only these are queried
+// further in this poll.
+func answering(s *cluster.Snapshot) (nodes []kafka.Node) {
+	for i := range s.Brokers {
+		if b := &s.Brokers[i]; b.Probe.Answered() && !b.IsDown() {
+			nodes = append(nodes, kafka.NodeOf(b))
+		}
+	}
+	return nodes
+}
+
+// answeringWith returns the brokers of answering that have a capability.
+func (r *pollState) answeringWith(has func(kafka.Identity) bool) []kafka.Node {
+	return slices.DeleteFunc(answering(r.Snapshot), func(n kafka.Node) bool { return !has(r.reader.brokers.Identity(n)) })
+}

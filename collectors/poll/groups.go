@@ -49,22 +49,6 @@ func (r *pollState) readCoordinators(ctx context.Context) ([]cluster.Fault, erro
 	return r.joinGroups(all, errs, old)
 }
 
-// answering returns the registered brokers that answered their probe. Only these are queried
-// further in this poll.
-func answering(s *cluster.Snapshot) (nodes []kafka.Node) {
-	for i := range s.Brokers {
-		if b := &s.Brokers[i]; b.Probe.Answered() && !b.IsDown() {
-			nodes = append(nodes, kafka.NodeOf(b))
-		}
-	}
-	return nodes
-}
-
-// answeringWith returns the brokers of answering that have a capability.
-func (r *pollState) answeringWith(has func(kafka.Identity) bool) []kafka.Node {
-	return slices.DeleteFunc(answering(r.Snapshot), func(n kafka.Node) bool { return !has(r.reader.brokers.Identity(n)) })
-}
-
 // joinGroups stores the groups of all coordinators in the snapshot, and what is remembered of them. The errors are
 // those of coordinators that could not be read.
 func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGroups) ([]cluster.Fault, error) {

@@ -1,7 +1,6 @@
 package poll
 
 import (
-	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -99,27 +98,4 @@ func clearStates(metadata *cluster.TopicMetadata) {
 		p.ISR = nil
 		p.Offline = nil
 	}
-}
-
-// addMoves marks the partitions that are being moved. The metadata is older than the list of moves, so a move that was
-// in the list before still counts if the metadata does not show its end.
-func (r *pollState) addMoves(metadata *cluster.TopicMetadata, moves kafka.Moves) {
-	mark := func(moves kafka.Moves, matches func(p *cluster.Partition, adding []int32) bool) {
-		for topic, partitions := range moves {
-			t := metadata.Topic(topic)
-			for id, adding := range partitions {
-				if p := t.Partition(id); p != nil && matches(p, adding) {
-					p.Reassigning = true
-					p.Adding = adding
-				}
-			}
-		}
-	}
-	mark(r.reader.moves, isCopying)
-	mark(moves, func(*cluster.Partition, []int32) bool { return true })
-	r.reader.moves = moves
-}
-
-func isCopying(p *cluster.Partition, adding []int32) bool {
-	return slices.ContainsFunc(adding, func(id int32) bool { return slices.Contains(p.Replicas, id) && !p.InISR(id) })
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
-	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
@@ -82,26 +81,6 @@ func (r *pollState) excludeTopics() {
 			t.Excluded = !r.reader.cfg.Topics.Match(t.Name)
 		}
 	}
-}
-
-// requestedReassignments returns the reassignments that ZooKeeper requests. From Kafka 2.4, topics and controllers
-// tell which of them take place.
-func (r *pollState) requestedReassignments() cluster.Reassignments {
-	metadata, ok := r.Metadata.Get()
-	if !ok || r.reader.registry == nil || r.HasKRaftController() || r.recordsReassignments() {
-		return nil
-	}
-	requested, read := r.reassignments.Get()
-	if !read {
-		metadata.ReassignmentsUnknown = true
-	}
-	return requested
-}
-
-// recordsReassignments reports whether the brokers record reassignments in the topics.
-func (r *pollState) recordsReassignments() bool {
-	able := r.answeringWith(func(i kafka.Identity) bool { return i.Reassignments })
-	return len(able) > 0 && len(able) == len(answering(r.Snapshot))
 }
 
 // oldestRelease returns the release of the oldest registered broker as MAJOR.MINOR, or "" if unknown. A broker that

@@ -1,8 +1,14 @@
 package poll
 
 import (
+	"cmp"
 	"context"
+	"slices"
+	"sync"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
 // A poll has three stages, each with its own deadline:
@@ -48,4 +54,79 @@ func leaveTime(ctx context.Context, read func(context.Context)) {
 	ctx, cancel := context.WithTimeout(ctx, time.Until(deadline)*4/5)
 	defer cancel()
 	read(ctx)
+}
+
+// runStage1 reads the ZooKeeper servers, brokers and partitions, and starts a probe of every
+// broker.
+func (r *pollState) runStage1(ctx context.Context) {
+	var wg sync.WaitGroup
+	if r.reader.ensemble != nil {
+		wg.Go(func() {
+			r.source(cluster.SourceEnsemble, func() ([]cluster.Fault, error) { return r.readEnsemble(ctx), nil })
+		})
+	}
+	// Probe known brokers right away, so that a hanging ZooKeeper does not delay the probes.
+	for _, n := range r.reader.knownNodes() {
+		r.probes.start(n)
+	}
+	r.bootstrapNodes = r.bootstrapToProbe()
+	for _, n := range r.bootstrapNodes {
+		r.probes.start(n)
+	}
+	wg.Go(func() {
+		r.readBrokersAndPartitions(ctx)
+		r.followStates()
+	})
+	wg.Wait()
+}
+
+// readBrokersAndPartitions reads from ZooKeeper or from the brokers, depending on the mode
+// that the brokers report. ZooKeeper may be configured, but no longer in use.
+func (r *pollState) readBrokersAndPartitions(ctx context.Context) {
+	if r.reader.registry == nil || r.hasMigratedBroker(ctx) {
+		r.readFromBrokers(ctx)
+		return
+	}
+	r.readRegistry(ctx)
+	if registered, _ := r.Registrations.Get(); !r.DualWrite && len(registered) == 0 {
+		// Wait for the brokers to report their mode.
+		r.probes.wait(ctx)
+	}
+	if r.DualWrite || r.reportedMode() == cluster.ModeKRaft {
+		r.readAfterTakeover(ctx)
+		return
+	}
+	r.usesRegistry = true
+	r.reader.newest = newestMetadata{}
+	controller, read := r.Controller.Get()
+	r.reader.metadataValidity.observe(time.Now(), read && controller.Exists, r.reader.minInvalidTime)
+}
+
+// hasMigratedBroker reports whether a broker in KRaft mode responds, so that the poll need not wait for ZooKeeper. If
+// no broker responds soon, the mode of the last poll counts.
+func (r *pollState) hasMigratedBroker(ctx context.Context) bool {
+	if r.Mode == cluster.ModeZooKeeper && !r.prev.Migration().IsRunning {
+		return false
+	}
+	ctx, cancel := withShare(ctx, 2*maxMetadataBrokers)
+	defer cancel()
+	r.probes.wait(ctx)
+	r.Mode = cmp.Or(r.reportedMode(), r.Mode)
+	return r.Mode == cluster.ModeKRaft
+}
+
+// reportedMode returns the mode reported by the brokers that have answered so far. During a
+// migration brokers differ, and the controller is in KRaft mode.
+func (r *pollState) reportedMode() (mode cluster.Mode) {
+	nodes := r.probes.answered()
+	// A bootstrap address may lead to another cluster, so it only counts if no broker has answered.
+	if slices.ContainsFunc(nodes, func(n kafka.Node) bool { return n.ID >= 0 }) {
+		nodes = slices.DeleteFunc(nodes, func(n kafka.Node) bool { return n.ID < 0 })
+	}
+	for _, n := range nodes {
+		if reported := r.reader.brokers.Identity(n).Mode; mode == "" || reported == cluster.ModeKRaft {
+			mode = reported
+		}
+	}
+	return mode
 }

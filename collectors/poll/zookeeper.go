@@ -47,6 +47,12 @@ func (r *pollState) readEnsemble(ctx context.Context) (faults []cluster.Fault) {
 	return faults
 }
 
+// isElecting reports whether servers have no leader, and fewer follow one than a quorum takes.
+func isElecting(e *cluster.Ensemble) bool {
+	serving, known := e.ServingVoters()
+	return e.HasMode(cluster.ModeNotServing) && known && serving <= e.ExpectedVoters()/2
+}
+
 // maxRegistryReads is how often the registry is read while brokers register or leave.
 const maxRegistryReads = 3
 
@@ -264,10 +270,4 @@ func (r *pollState) controllerMetadata(ctx context.Context, brokers *zookeeper.B
 	}
 	r.addMoves(response.metadata.TopicMetadata, response.moves)
 	return response.metadata.TopicMetadata, response.controllerErr
-}
-
-// isElecting reports whether servers have no leader, and fewer follow one than a quorum takes.
-func isElecting(e *cluster.Ensemble) bool {
-	serving, known := e.ServingVoters()
-	return e.HasMode(cluster.ModeNotServing) && known && serving <= e.ExpectedVoters()/2
 }

@@ -1,0 +1,90 @@
+package poll
+
+import (
+	"context"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/read/kafka"
+	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
+)
+
+// Clients are all that a reader sends requests with. Ensemble and Registry are nil without ZooKeeper.
+type Clients struct {
+	Brokers   brokerClient
+	Elections elector
+	Ensemble  ensembleReader
+	Registry  registryReader
+}
+
+// Connector returns the clients of a simulated cluster, which call notify when it changes.
+type Connector func(notify func(cluster.Trigger)) Clients
+
+// UseConnector replaces the clients, except those of locks and the probe. It must be called before the first poll.
+func (p *Reader) UseConnector(connect Connector) {
+	clients := connect(p.signal)
+	if watcher, ok := clients.Brokers.(interface{ OnClosed(func(kafka.Node)) }); ok {
+		watcher.OnClosed(p.noteClosed)
+	}
+	p.brokers = clients.Brokers
+	p.electionClient = clients.Elections
+	p.ensemble = clients.Ensemble
+	p.registry = clients.Registry
+	p.discovery = nil
+}
+
+// ensembleReader queries all ZooKeeper servers.
+type ensembleReader interface {
+	Read(ctx context.Context) (*cluster.Ensemble, []cluster.Fault)
+}
+
+// registryReader reads what Kafka stores in ZooKeeper. ElectPreferred is the only method that
+// writes.
+type registryReader interface {
+	Brokers(ctx context.Context) (*zookeeper.Brokers, error)
+	Topics(ctx context.Context, brokers *zookeeper.Brokers, metadata *cluster.TopicMetadata) (zookeeper.Topics, error)
+	FollowStates(metadata *cluster.TopicMetadata) (isComplete bool)
+	Members(ctx context.Context) ([]cluster.Member, error)
+	TopicConfigs(ctx context.Context, topics []string) (map[string]map[string]string, []cluster.Fault, error)
+	PendingElection(ctx context.Context) (time.Time, error)
+	ElectPreferred(ctx context.Context, requested map[string][]int32) (written map[string][]int32, err error)
+	OldGroups(ctx context.Context, match func(group string) bool) (zookeeper.OldGroups, []cluster.Fault, error)
+}
+
+// brokerClient sends requests to brokers.
+type brokerClient interface {
+	Identity(n kafka.Node) kafka.Identity
+	Probe(ctx context.Context, n kafka.Node) (time.Duration, error)
+	ConnectedSince(n kafka.Node) time.Time
+	Connect(ctx context.Context, n kafka.Node) error
+	Metadata(ctx context.Context, n kafka.Node) (*kafka.Metadata, error)
+	CheckMetadata(ctx context.Context, n kafka.Node) error
+	ClusterID(ctx context.Context, n kafka.Node) (string, error)
+	ListBrokers(ctx context.Context, n kafka.Node) (map[int32]*cluster.Registration, error)
+	DescribeCluster(ctx context.Context, n kafka.Node) (*kafka.ClusterDescription, error)
+	Reassignments(ctx context.Context, n kafka.Node) (kafka.Moves, error)
+	Quorum(ctx context.Context, n kafka.Node) (*cluster.Quorum, error)
+	EligibleLeaders(ctx context.Context, n kafka.Node, topics []string) ([]kafka.EligibleLeaders, error)
+	Features(ctx context.Context, n kafka.Node) (map[string]cluster.Feature, error)
+	BrokerConfigs(ctx context.Context, n kafka.Node, settings ...string) (map[string]string, error)
+	TopicConfigs(ctx context.Context, n kafka.Node, topics []string, settings ...string) (map[string]map[string]string, map[string]error, error)
+	ListGroups(ctx context.Context, n kafka.Node) ([]kafka.ListedGroup, error)
+	DescribeGroups(ctx context.Context, n kafka.Node, groupType string, groups []string) (map[string]kafka.DescribedGroup, error)
+	CommittedOffsets(ctx context.Context, n kafka.Node, group string, requested map[string][]int32) ([]cluster.GroupOffsets, error)
+	CommittedOffsetsOf(ctx context.Context, n kafka.Node, groups []string) (map[string]kafka.GroupCommits, error)
+	HasPendingOffsets(ctx context.Context, n kafka.Node, group string) (bool, error)
+	ShareGroupOffsets(ctx context.Context, n kafka.Node, groups []string) (map[string]kafka.GroupCommits, error)
+	ListOffsets(ctx context.Context, n kafka.Node, position kafka.Position, requested map[string][]int32) (kafka.LogOffsets, error)
+	EpochEnds(ctx context.Context, n kafka.Node, epochs map[string]map[int32]int32) (kafka.Offsets, error)
+	LogDirs(ctx context.Context, n kafka.Node) ([]cluster.LogDir, error)
+	OffsetsSince(ctx context.Context, n kafka.Node, requested map[string]map[int32]time.Time) (kafka.Offsets, error)
+	Retain(nodes []kafka.Node)
+}
+
+// elector triggers elections. It uses its own connections, since an election may take long and
+// would delay the requests of a poll.
+type elector interface {
+	ElectPreferred(ctx context.Context, n kafka.Node, requested map[string][]int32, confirm func() error) (map[string]map[int32]error, error)
+	ReorderReplicas(ctx context.Context, n kafka.Node, orders []cluster.Move, confirm func() error) error
+	Retain(nodes []kafka.Node)
+}

@@ -1,0 +1,52 @@
+package poll
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/read/kafka"
+	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
+)
+
+// ZooKeeperLock returns a lock that only one instance of evenkeel can hold, nil without ZooKeeper.
+// [Reader.Elect] then writes elections to ZooKeeper only while this instance holds it. The caller
+// must close the lock.
+func (p *Reader) ZooKeeperLock(path, holder string) *zookeeper.Lock {
+	if p.cfg.ZooKeeper == nil {
+		return nil
+	}
+	p.lock = zookeeper.NewLock(p.sessionOptions(*p.cfg.ZooKeeper), path, holder)
+	return p.lock
+}
+
+// GroupLock returns a lock for clusters without ZooKeeper. The caller sets everything but the
+// coordinator in the options, and must close the lock.
+func (p *Reader) GroupLock(opts kafka.GroupLockOptions) *kafka.GroupLock {
+	opts.Coordinator = p.coordinator
+	return kafka.NewGroupLock(kafka.NewClient(p.clientOptions), opts)
+}
+
+// coordinator returns the coordinator of a group according to the last poll, or any broker if the
+// offsets topic does not exist.
+func (p *Reader) coordinator(group string) (n kafka.Node, exists bool, err error) {
+	s := p.last.Load()
+	if s.Finished.IsZero() {
+		return n, false, errors.New("cluster has not been polled yet")
+	}
+	metadata, ok := s.Metadata.Get()
+	if !ok {
+		return n, false, dependsOn(cluster.SourcePartitions)
+	}
+	topic := metadata.Topic(cluster.OffsetsTopic)
+	for i := range s.Brokers {
+		b := &s.Brokers[i]
+		if !b.Probe.Answered() {
+			continue
+		}
+		if node := kafka.NodeOf(b); topic == nil || isCoordinator(node, group, topic) {
+			return node, topic != nil, nil
+		}
+	}
+	return n, false, fmt.Errorf("the coordinator of group %q is unknown or does not respond", group)
+}

@@ -1,0 +1,47 @@
+package poll
+
+import (
+	"context"
+	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/read/kafka"
+)
+
+func (r *pollState) readQuorum(ctx context.Context) {
+	if r.Mode != cluster.ModeKRaft && !r.Migration().IsRunning {
+		return
+	}
+	if controller, confirmed := r.Controller.Get(); !confirmed || !controller.Exists {
+		r.setOutcome(cluster.SourceQuorum, cluster.Outcome{Err: dependsOn(cluster.SourceRegistry)})
+		return
+	}
+	if nodes := r.answeringWith(func(i kafka.Identity) bool { return i.Quorum }); len(nodes) > 0 {
+		// Only the broker that has confirmed the metadata is known to reach the controller.
+		i := max(slices.IndexFunc(nodes, func(n kafka.Node) bool { return n.ID == r.metadataBroker }), 0)
+		r.source(cluster.SourceQuorum, func() ([]cluster.Fault, error) { return r.requestQuorum(ctx, nodes[i]) })
+	}
+	r.LeaderUnchecked = r.quorumErr != nil && !r.Quorum.OK()
+	if r.LeaderUnchecked {
+		o := r.Outcomes[cluster.SourceQuorum]
+		o.Err = r.quorumErr
+		r.setOutcome(cluster.SourceQuorum, o)
+	}
+}
+
+// requestQuorum also sets the controller, which is the leader of the quorum.
+func (r *pollState) requestQuorum(ctx context.Context, n kafka.Node) ([]cluster.Fault, error) {
+	ctx, cancel := withShare(ctx, maxMetadataBrokers)
+	defer cancel()
+	quorum, err := r.reader.brokers.Quorum(ctx, n)
+	if err != nil {
+		return []cluster.Fault{nodeFault(n, err)}, err
+	}
+	r.Quorum = cluster.NewResult(quorum)
+	r.LastVoters = nil
+	for _, voter := range quorum.Voters {
+		r.LastVoters = append(r.LastVoters, voter.ID)
+	}
+	r.Controller = cluster.NewResult(cluster.Controller{ID: quorum.Leader, Exists: true, Named: true})
+	return nil, nil
+}

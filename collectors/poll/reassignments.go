@@ -1,0 +1,51 @@
+package poll
+
+import (
+	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/read/kafka"
+)
+
+// addMoves marks the partitions that are being moved. The metadata is older than the list of moves, so a move that was
+// in the list before still counts if the metadata does not show its end.
+func (r *pollState) addMoves(metadata *cluster.TopicMetadata, moves kafka.Moves) {
+	mark := func(moves kafka.Moves, matches func(p *cluster.Partition, adding []int32) bool) {
+		for topic, partitions := range moves {
+			t := metadata.Topic(topic)
+			for id, adding := range partitions {
+				if p := t.Partition(id); p != nil && matches(p, adding) {
+					p.Reassigning = true
+					p.Adding = adding
+				}
+			}
+		}
+	}
+	mark(r.reader.moves, isCopying)
+	mark(moves, func(*cluster.Partition, []int32) bool { return true })
+	r.reader.moves = moves
+}
+
+func isCopying(p *cluster.Partition, adding []int32) bool {
+	return slices.ContainsFunc(adding, func(id int32) bool { return slices.Contains(p.Replicas, id) && !p.InISR(id) })
+}
+
+// requestedReassignments returns the reassignments that ZooKeeper requests. From Kafka 2.4, topics and controllers
+// tell which of them take place.
+func (r *pollState) requestedReassignments() cluster.Reassignments {
+	metadata, ok := r.Metadata.Get()
+	if !ok || r.reader.registry == nil || r.HasKRaftController() || r.recordsReassignments() {
+		return nil
+	}
+	requested, read := r.reassignments.Get()
+	if !read {
+		metadata.ReassignmentsUnknown = true
+	}
+	return requested
+}
+
+// recordsReassignments reports whether the brokers record reassignments in the topics.
+func (r *pollState) recordsReassignments() bool {
+	able := r.answeringWith(func(i kafka.Identity) bool { return i.Reassignments })
+	return len(able) > 0 && len(able) == len(answering(r.Snapshot))
+}
