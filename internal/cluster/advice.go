@@ -43,25 +43,6 @@ func (s *Snapshot) BootstrapServer() string {
 	return "BOOTSTRAP_SERVER"
 }
 
-// Move is a partition in the file of a reassignment.
-type Move struct {
-	PartitionName
-	Replicas []int32 `json:"replicas"`
-}
-
-// ReassignmentObstacle returns a step that says why no reassignment can start now, and whether there is one.
-func ReassignmentObstacle(s *Snapshot) (step advice.Advice, isBlocked bool) {
-	if doubt := ControllerDoubt(s); doubt != "" {
-		return advice.Do("await controller", "evenkeel cannot suggest a command right now, because %s.", doubt), true
-	}
-	isMoved := s.Summary != nil && s.Summary.Reassigning > 0
-	if !isMoved && !s.ProbeTopic.IsBeingMoved() {
-		return advice.Advice{}, false
-	}
-	return advice.Do("await other reassignment", "Wait for the current reassignment to finish, "+
-		"because the reassignment tool will not start a second one. evenkeel will then suggest a command."), true
-}
-
 // SetAdvice sets the advice of a problem, and the fields that are derived from it.
 func SetAdvice(p *Problem, a advice.Advice) {
 	p.Advice = a

@@ -200,6 +200,10 @@ type Loss struct {
 	After     Offset // end of what was left, or else the lowest end since then
 }
 
+// TruncationDelay is how long a log's end must stay below its previous value to count
+// as a truncation. Followers fetch the high watermark from a new leader twice a second.
+const TruncationDelay = 3 * time.Second
+
 // MaxSavedAge limits the age of saved problems. After a longer time without polls, a problem may
 // have been resolved and started again.
 const MaxSavedAge = 15 * time.Minute

@@ -78,9 +78,3 @@ func ISRPropagation(s *Snapshot) time.Duration {
 	}
 	return 3 * time.Second
 }
-
-// IsCoordinatorTopic reports whether the leaders of a topic coordinate consumer groups, transactions or share
-// groups. Moving them disturbs clients more than moving other partitions.
-func IsCoordinatorTopic(topic string) bool {
-	return topic == "__consumer_offsets" || topic == "__transaction_state" || topic == "__share_group_state"
-}

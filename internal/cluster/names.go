@@ -70,8 +70,3 @@ func JoinNames(first []string, more int) string {
 	}
 	return text
 }
-
-// NameOf returns the name of a partition.
-func NameOf(t *Topic, p *Partition) PartitionName {
-	return PartitionName{Topic: t.Name, Partition: p.ID}
-}

@@ -5,28 +5,9 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 )
-
-// PartitionName identifies a partition.
-type PartitionName struct {
-	Topic     string `json:"topic"`
-	Partition int32  `json:"partition"`
-}
-
-// String returns the name in the format of Kafka's logs, such as "orders-3".
-func (p PartitionName) String() string { return p.Topic + "-" + strconv.Itoa(int(p.Partition)) }
-
-// Compare sorts by topic and partition.
-func (p PartitionName) Compare(o PartitionName) int {
-	if order := strings.Compare(p.Topic, o.Topic); order != 0 {
-		return order
-	}
-	return cmp.Compare(p.Partition, o.Partition)
-}
 
 // RestartImpact describes what would happen if some brokers and KRaft controllers were stopped now.
 type RestartImpact struct {

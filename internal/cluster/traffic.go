@@ -1,6 +1,9 @@
 package cluster
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Traffic is when topics got messages.
 type Traffic struct {
@@ -51,4 +54,66 @@ func (t TopicTraffic) HasObjective() bool { return t.Severity != "" }
 // LastMessage returns when the topic last got a message, if evenkeel has seen that and would know of a later one.
 func (t TopicTraffic) LastMessage() (at time.Time, known bool) {
 	return t.SilentSince, t.IsCurrent && t.Rate > 0
+}
+
+// WriteRate returns the messages per second that are written to the topic. It is unknown if that of a
+// partition is.
+func (t *Topic) WriteRate() (perSecond float64, known bool) {
+	for i := range t.Partitions {
+		if !t.Partitions[i].WriteRateKnown {
+			return 0, false
+		}
+		perSecond += t.Partitions[i].WriteRate
+	}
+	return perSecond, true
+}
+
+// WriteRate returns the messages per second that are written to all topics whose offsets are read.
+func (p *TopicMetadata) WriteRate() (perSecond float64, known bool) {
+	for i := range p.Topics {
+		t := &p.Topics[i]
+		if !slices.ContainsFunc(t.Partitions, func(p Partition) bool { return p.End.Known() }) {
+			continue
+		}
+		rate, ok := t.WriteRate()
+		if !ok {
+			return 0, false
+		}
+		perSecond += rate
+		known = true
+	}
+	return perSecond, known
+}
+
+// LeaderWriteRates returns the messages per second that each broker receives as the leader of monitored topics. A
+// broker is missing if the rate of one of its partitions is unknown. All are missing on a shard, which reads only some
+// of the offsets.
+func LeaderWriteRates(s *Snapshot) map[int32]float64 {
+	metadata, ok := s.Metadata.Get()
+	if !ok || s.Traffic.IsShard {
+		return nil
+	}
+	rates := make(map[int32]float64, len(s.Brokers))
+	for i := range s.Brokers {
+		rates[s.Brokers[i].ID] = 0
+	}
+	for i := range metadata.Topics {
+		t := &metadata.Topics[i]
+		if !t.IsMonitored() {
+			continue
+		}
+		for j := range t.Partitions {
+			p := &t.Partitions[j]
+			switch sum, isKnown := rates[p.Leader]; {
+			case !p.LeaderKnown():
+				return nil
+			case !isKnown, p.State == StateAbsent:
+			case p.WriteRateKnown:
+				rates[p.Leader] = sum + p.WriteRate
+			default:
+				delete(rates, p.Leader)
+			}
+		}
+	}
+	return rates
 }

@@ -7,15 +7,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
-func TestOffset(t *testing.T) {
-	if (cluster.Offset{}).Known() || cluster.OffsetAt(-1).Known() || cluster.UnknownOffset.Int() != -1 {
-		t.Error("unset or negative offset is known")
-	}
-	if o := cluster.OffsetAt(0); !o.Known() || o.Int() != 0 || o.Before(o) || !o.Before(cluster.OffsetAt(1)) || cluster.UnknownOffset.Before(o) {
-		t.Error("offset 0 is not known or not ordered")
-	}
-}
-
 func TestTopicSame(t *testing.T) {
 	znode := cluster.Topic{Created: 7}
 	id := cluster.Topic{ID: "a"}

@@ -1,0 +1,53 @@
+package cluster
+
+import (
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
+)
+
+// Reassignments are requested reassignments: the replicas that partitions should have.
+type Reassignments map[PartitionName][]int32
+
+// Reassignment is the progress of a partition that is being moved.
+type Reassignment struct {
+	PartitionName
+	// Replicas distinguish another move of the partition.
+	Replicas []int32 `json:"replicas"`
+	// Awaited are the replicas that must join the ISR before the move ends.
+	Awaited []int32 `json:"awaited,omitempty"`
+	// NeverInSync are the awaited replicas whose sizes show the progress. It is only set up to Kafka 2.3.
+	NeverInSync []int32 `json:"never_in_sync,omitempty"`
+	// Copying is the lowest number of awaited replicas so far.
+	Copying int `json:"copying"`
+	// BytesLeft is the least that these replicas have lacked. It is nil until their sizes are known.
+	BytesLeft *int64 `json:"bytes_left,omitempty"`
+	// Progressed is when one of the two last fell, or IsBlocked changed.
+	Progressed time.Time `json:"progressed"`
+	IsStalled  bool      `json:"stalled,omitempty"`
+	// BytesCopied is the last known size of the replicas outside the ISR.
+	BytesCopied int64 `json:"bytes_copied,omitempty"`
+	// IsBlocked is true while the leader or one of these replicas is offline.
+	IsBlocked bool `json:"blocked,omitempty"`
+	// IsIgnored is true if the move is requested in ZooKeeper, but the controller has not started it.
+	IsIgnored bool `json:"ignored,omitempty"`
+}
+
+// Move is a partition in the file of a reassignment.
+type Move struct {
+	PartitionName
+	Replicas []int32 `json:"replicas"`
+}
+
+// ReassignmentObstacle returns a step that says why no reassignment can start now, and whether there is one.
+func ReassignmentObstacle(s *Snapshot) (step advice.Advice, isBlocked bool) {
+	if doubt := ControllerDoubt(s); doubt != "" {
+		return advice.Do("await controller", "evenkeel cannot suggest a command right now, because %s.", doubt), true
+	}
+	isMoved := s.Summary != nil && s.Summary.Reassigning > 0
+	if !isMoved && !s.ProbeTopic.IsBeingMoved() {
+		return advice.Advice{}, false
+	}
+	return advice.Do("await other reassignment", "Wait for the current reassignment to finish, "+
+		"because the reassignment tool will not start a second one. evenkeel will then suggest a command."), true
+}

@@ -1,0 +1,129 @@
+package cluster
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"strconv"
+	"time"
+)
+
+// Topic is a topic with its partitions.
+type Topic struct {
+	Name      string
+	ID        string    // topic ID; empty if the release has none
+	Created   int64     // czxid of the topic's znode; 0 if not read from ZooKeeper
+	CreatedAt time.Time // creation time of the znode, by ZooKeeper's clock; zero if not read from ZooKeeper
+	MinISR    int       // min.insync.replicas; 0 if unknown
+	// MinISRByBroker is nil unless the topic inherits MinISR from brokers that disagree. MinISR is then the highest value.
+	MinISRByBroker map[int32]int
+	// LastMinISR is the last known value, if MinISR is unknown and a partition is still below that value.
+	LastMinISR int
+	// StrictMinISR is true if MinISR also applies to partitions with fewer replicas, as up to Kafka 3.6.
+	StrictMinISR bool
+	Settings     TopicSettings
+	Logs         TopicLogs // on the brokers whose log directories are known
+	// AssumedLogs are estimates for the replicas that are missing from Logs; see [AssumeLogs].
+	AssumedLogs TopicLogs
+	// LeaderBytes is the size of the leaders' logs, or 0 if one of them is unknown.
+	LeaderBytes int64
+	// LeaderMessages is how many messages these logs had when their sizes were read, or 0 if that is unknown.
+	LeaderMessages int64
+	Deleting       bool
+	Excluded       bool // by the configuration
+	// DeletionRequested is when the topic was marked for deletion, by ZooKeeper's clock. It is zero if it
+	// was not, or without ZooKeeper. Old releases keep the mark of a topic that they do not delete.
+	DeletionRequested time.Time
+	Unreadable        bool // the topic's entry is damaged or may not be read, so its partitions are unknown
+	// SettingsUnreadable is true if only the settings of this topic are unreadable. Totals leave it out.
+	SettingsUnreadable bool
+	// HasSettings is true if the settings of the topic were read.
+	HasSettings bool
+	// Configs has the values of those topics.configs that are known. It is empty if they were not read recently.
+	Configs map[string]string
+	// HasPlacement is true if the topic has placement constraints (Confluent Server).
+	HasPlacement bool
+	// UncleanElection is unclean.leader.election.enable, or nil if that is unknown.
+	UncleanElection *bool
+	// ThrottleLists has the sides with throttled replicas.
+	ThrottleLists map[ThrottleSide]*ThrottleList
+	Partitions    []Partition // sorted by ID
+}
+
+// MinISROf returns the minimum ISR that the leader of a partition enforces, or 0 if it is unknown.
+func (t *Topic) MinISROf(p *Partition) int { return t.minISRAt(p, p.Leader) }
+
+// minISRAt returns the minimum ISR of a partition under some leader. For NoLeader, it is the highest of all brokers.
+func (t *Topic) minISRAt(p *Partition, leader int32) int {
+	minISR := cmp.Or(t.MinISRByBroker[leader], t.MinISR)
+	if t.StrictMinISR {
+		return minISR
+	}
+	// This is Kafka's Partition.effectiveMinIsr.
+	return min(minISR, len(p.Replicas))
+}
+
+// Same returns whether t and o are the same topic and not a deleted and a recreated one. If
+// neither IDs nor znodes can be compared, it returns true with certain set to false.
+func (t *Topic) Same(o *Topic) (same, certain bool) {
+	switch {
+	case t.ID != "" && o.ID != "":
+		return t.ID == o.ID, true
+	case t.Created != 0 && o.Created != 0:
+		return t.Created == o.Created, true
+	default:
+		return true, false
+	}
+}
+
+// Identity returns a text that differs for a recreated topic. It is "0" if the release has nothing that does.
+func (t *Topic) Identity() string { return cmp.Or(t.ID, strconv.FormatInt(t.Created, 10)) }
+
+// HasIdentity reports whether an earlier Identity may be that of this topic. An upgrade gives old topics an ID.
+func (t *Topic) HasIdentity(identity string) bool {
+	earlier := Topic{ID: identity}
+	if created, err := strconv.ParseInt(identity, 10, 64); err == nil {
+		earlier = Topic{Created: created}
+	}
+	same, _ := t.Same(&earlier)
+	return same
+}
+
+// IsMonitored reports whether there are series of the topic, and the lag of groups includes it. The topic
+// may be nil: commits can outlive it.
+func (t *Topic) IsMonitored() bool { return t != nil && !t.Deleting && !t.Excluded }
+
+// IsBeingMoved reports whether a partition of the topic is being reassigned. The topic may be nil.
+func (t *Topic) IsBeingMoved() bool {
+	return t != nil && slices.ContainsFunc(t.Partitions, func(p Partition) bool { return p.Reassigning })
+}
+
+// Partition returns the partition with the given ID, or nil, also if the topic is nil. It reads only the
+// IDs, so other fields may be written concurrently.
+func (t *Topic) Partition(id int32) *Partition {
+	if t == nil {
+		return nil
+	}
+	if uint(id) < uint(len(t.Partitions)) && t.Partitions[id].ID == id {
+		return &t.Partitions[id] // the usual case: no partition is missing
+	}
+	i, found := sort.Find(len(t.Partitions), func(i int) int { return int(id - t.Partitions[i].ID) })
+	if !found {
+		return nil
+	}
+	return &t.Partitions[i]
+}
+
+// End returns the high watermark of a partition. It is unknown if there is no such partition.
+func (t *Topic) End(partition int32) Offset {
+	if p := t.Partition(partition); p != nil {
+		return p.End
+	}
+	return UnknownOffset
+}
+
+// IsCoordinatorTopic reports whether the leaders of a topic coordinate consumer groups, transactions or share
+// groups. Moving them disturbs clients more than moving other partitions.
+func IsCoordinatorTopic(topic string) bool {
+	return topic == "__consumer_offsets" || topic == "__transaction_state" || topic == "__share_group_state"
+}

@@ -1,0 +1,63 @@
+package cluster
+
+import (
+	"cmp"
+	"strings"
+	"time"
+)
+
+// TopicSettings are settings of a topic that determine its size.
+type TopicSettings struct {
+	CleanupPolicy  string        // such as "delete" or "compact"; "" if unknown
+	RetentionTime  time.Duration // retention.ms; 0 if unknown, and negative if there is no limit
+	RetentionBytes int64         // retention.bytes of each partition; 0 if unknown, and negative if there is no limit
+	// SegmentTime and SegmentBytes are segment.ms and segment.bytes, or 0 if unknown.
+	SegmentTime  time.Duration
+	SegmentBytes int64
+	// Local is how much of a topic in tiered storage stays on the brokers. It is zero for other topics.
+	Local Retention
+}
+
+// Retention limits how much of each partition is kept. A limit is 0 if it is unknown.
+type Retention struct {
+	// Key is the setting that has the time.
+	Key   string
+	Time  time.Duration
+	Bytes int64
+}
+
+// Forever is the time of a retention without a limit.
+const Forever = 100 * 365 * 24 * time.Hour
+
+// OnDisk returns how much of the topic stays on the disks of the brokers.
+func (s TopicSettings) OnDisk() Retention {
+	if !s.Deletes() {
+		return Retention{}
+	}
+	r := Retention{Key: cmp.Or(s.Local.Key, "retention.ms"), Time: s.RetentionTime, Bytes: max(s.RetentionBytes, 0)}
+	if r.Time < 0 || r.Time > Forever {
+		r.Time = Forever
+	}
+	if s.Local.Time > 0 {
+		r.Time = min(r.Time, s.Local.Time)
+	}
+	if s.Local.Bytes > 0 {
+		r.Bytes = s.Local.Bytes
+	}
+	return r
+}
+
+// IsTiered reports whether old messages move to tiered storage.
+func (s TopicSettings) IsTiered() bool { return s.Local != Retention{} }
+
+// Deletes reports whether old messages are deleted.
+func (s TopicSettings) Deletes() bool { return strings.Contains(s.CleanupPolicy, "delete") }
+
+// MaxAge returns the age at which messages are deleted at the latest. It is 0 if that is unknown, or if they are kept
+// forever or only compacted.
+func (s TopicSettings) MaxAge() time.Duration {
+	if s.CleanupPolicy != "" && !s.Deletes() {
+		return 0
+	}
+	return max(s.RetentionTime, 0)
+}
