@@ -28,11 +28,6 @@ func Tools(s *Snapshot) advice.Tools {
 	return tools
 }
 
-// IsOlderThan reports whether a broker is known to have an older release than MAJOR.MINOR.
-func (s *Snapshot) IsOlderThan(release string) bool {
-	return s.Release != "" && OlderRelease(s.Release, release)
-}
-
 // BootstrapServer returns the address of a broker that responds, or a placeholder.
 func (s *Snapshot) BootstrapServer() string {
 	for i := range s.Brokers {

@@ -2,6 +2,8 @@ package cluster
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 )
 
@@ -196,3 +198,68 @@ func BrokerIDs(s *Snapshot, matches func(*Broker) bool) (ids []int32) {
 
 // CountBrokers returns how many brokers the cluster is known to have, including those that are down.
 func CountBrokers(s *Snapshot) int { return len(s.Brokers) - len(BrokerIDs(s, s.IsDecommissioned)) }
+
+// IsDecommissioned reports whether a broker has left the cluster properly: it has no replicas and is not registered.
+// What this poll could not read counts as it was last seen.
+func (s *Snapshot) IsDecommissioned(b *Broker) bool {
+	if b.MayHaveHiddenReplicas {
+		return false
+	}
+	hasLeft := b.IsDown()
+	if !b.RegistryRead {
+		hasLeft = !b.DownSince.IsZero()
+	}
+	if s.Summary != nil && s.Summary.AssignmentKnown {
+		return hasLeft && s.Summary.Load(b.ID).Replicas == 0
+	}
+	return hasLeft && b.Drained
+}
+
+// IsRemoved reports whether a broker was probably removed from the cluster: it is down and has no or hardly
+// any replicas.
+func (s *Snapshot) IsRemoved(b *Broker) bool {
+	if s.IsDecommissioned(b) {
+		return true
+	}
+	knowsReplicas := s.Summary != nil && s.Summary.AssignmentKnown && !b.MayHaveHiddenReplicas
+	return b.IsDown() && knowsReplicas && s.Summary.HasLeftovers(b.ID)
+}
+
+// IsUnregistered reports whether a broker is known not to be registered.
+func (s *Snapshot) IsUnregistered(broker int32) bool {
+	b := s.Broker(broker)
+	if b == nil {
+		return s.Registrations.OK()
+	}
+	return b.IsDown()
+}
+
+// Rack is a value of broker.rack with its brokers.
+type Rack struct {
+	Name    string
+	Brokers []int32
+}
+
+// Racks returns the racks, sorted by name. It leaves out decommissioned brokers, and those whose rack is unknown.
+func (s *Snapshot) Racks() (racks []Rack) {
+	brokers := map[string][]int32{}
+	for i := range s.Brokers {
+		if b := &s.Brokers[i]; b.Rack != "" && !s.IsDecommissioned(b) {
+			brokers[b.Rack] = append(brokers[b.Rack], b.ID)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(brokers)) {
+		racks = append(racks, Rack{name, brokers[name]})
+	}
+	return racks
+}
+
+// CountInRack returns how many replicas are in a rack.
+func (s *Snapshot) CountInRack(replicas []int32, rack string) (n int) {
+	for _, id := range replicas {
+		if b := s.Broker(id); b != nil && b.Rack == rack {
+			n++
+		}
+	}
+	return n
+}

@@ -90,12 +90,6 @@ type Summary struct {
 	LaggingLinks map[Link]int
 }
 
-// Link is the replication from one broker to another.
-type Link struct {
-	Leader   int32 `json:"leader"`
-	Follower int32 `json:"follower"`
-}
-
 // Load returns the counts of a broker. They are zero for an unknown broker.
 func (s *Summary) Load(broker int32) Load {
 	if l := s.Loads[broker]; l != nil {
@@ -399,30 +393,4 @@ func (s *Summary) HasLeftovers(broker int32) bool {
 		}
 	}
 	return 4*s.Load(broker).Replicas*brokers < total
-}
-
-// IsDecommissioned reports whether a broker has left the cluster properly: it has no replicas and is not registered.
-// What this poll could not read counts as it was last seen.
-func (s *Snapshot) IsDecommissioned(b *Broker) bool {
-	if b.MayHaveHiddenReplicas {
-		return false
-	}
-	hasLeft := b.IsDown()
-	if !b.RegistryRead {
-		hasLeft = !b.DownSince.IsZero()
-	}
-	if s.Summary != nil && s.Summary.AssignmentKnown {
-		return hasLeft && s.Summary.Load(b.ID).Replicas == 0
-	}
-	return hasLeft && b.Drained
-}
-
-// IsRemoved reports whether a broker was probably removed from the cluster: it is down and has no or hardly
-// any replicas.
-func (s *Snapshot) IsRemoved(b *Broker) bool {
-	if s.IsDecommissioned(b) {
-		return true
-	}
-	knowsReplicas := s.Summary != nil && s.Summary.AssignmentKnown && !b.MayHaveHiddenReplicas
-	return b.IsDown() && knowsReplicas && s.Summary.HasLeftovers(b.ID)
 }

@@ -68,3 +68,8 @@ func OlderRelease(a, b string) bool {
 	_, _ = fmt.Sscanf(b, "%d.%d", &bMajor, &bMinor)
 	return cmp.Or(cmp.Compare(aMajor, bMajor), cmp.Compare(aMinor, bMinor)) < 0
 }
+
+// IsOlderThan reports whether a broker is known to have an older release than MAJOR.MINOR.
+func (s *Snapshot) IsOlderThan(release string) bool {
+	return s.Release != "" && OlderRelease(s.Release, release)
+}

@@ -32,23 +32,6 @@ func MissingGroups(s *Snapshot) func(name string) bool {
 	}
 }
 
-// UndecidedObjectives returns the groups with a strict or critical objective that are neither known to meet it nor to
-// miss it.
-func UndecidedObjectives(s *Snapshot) (names []string) {
-	groups, ok := s.Groups.Get()
-	if !ok {
-		return nil
-	}
-	for g := range AllGroups(groups) {
-		hasObjective := g.Alerts() && g.MaxLag > 0 && !g.HasNothingToRead
-		isStrict := g.Strict || g.Critical
-		if hasObjective && isStrict && !g.Waited.Known() && g.LateSince.IsZero() {
-			names = append(names, g.Name)
-		}
-	}
-	return names
-}
-
 // UnreadGroupPartitions returns for each partition of the offsets topic whether its groups may be missing, because its
 // leader coordinates them and has not returned all. If the topic is hidden, any broker may coordinate any group. The
 // snapshot must have groups and metadata.

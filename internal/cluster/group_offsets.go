@@ -1,0 +1,78 @@
+package cluster
+
+import "slices"
+
+// GroupOffsets contains the committed offsets of a group for one topic.
+type GroupOffsets struct {
+	Topic   string
+	Commits []Commit // sorted by partition; partitions without a commit are missing
+	// Uncommitted contains partitions with messages that are assigned to a member but have no
+	// commit. Their lag is unknown. It is set by package lag.
+	Uncommitted []int32
+	// ShareLags contains the lags of a share group by partition, without unknown ones. It is nil
+	// for other groups.
+	ShareLags map[int32]int64
+	// LagTime is the highest known age of an unread message in this topic. It is unknown for a topic that the group no
+	// longer consumes. It is set by package lag.
+	LagTime Age
+}
+
+// Lag returns the number of messages of a partition that wait for the group. Only Kafka knows it for
+// share groups, which process messages in any order.
+func (g *GroupOffsets) Lag(c Commit, t *Topic) (lag int64, known bool) {
+	if g.ShareLags != nil {
+		lag, known = g.ShareLags[c.Partition]
+		return lag, known
+	}
+	return Lag(t.End(c.Partition), c.Offset)
+}
+
+// CommittedSum returns the sum of the committed offsets. It is unknown if one of them is.
+func (g *GroupOffsets) CommittedSum() (sum int64, known bool) {
+	for _, c := range g.Commits {
+		if !c.Offset.Known() {
+			return 0, false
+		}
+		sum += c.Offset.Int()
+	}
+	return sum, true
+}
+
+// LagSum returns the total lag of the partitions that the group consumes. It is unknown if the
+// lag of one partition is, or if t is nil.
+func (g *GroupOffsets) LagSum(t *Topic) (sum int64, known bool) {
+	if len(g.Uncommitted) > 0 {
+		return 0, false
+	}
+	for _, c := range g.Commits {
+		lag, known := g.Lag(c, t)
+		if !known {
+			return 0, false
+		}
+		sum += lag
+	}
+	return sum, true
+}
+
+// Commit is the committed offset of one partition: the next offset to consume.
+type Commit struct {
+	Partition int32
+	// IsLagTimeRough is always false. It is only kept for other modules.
+	IsLagTimeRough bool
+	// Offset is the start offset in a share group: all messages before it are processed, and
+	// some after it may be. Kafka updates it with a delay.
+	Offset Offset
+	// LagTime is the age of the oldest message that was not committed, or 0 if there is
+	// none.
+	LagTime Age
+	Verdict GroupStatus // empty if the partition was not evaluated
+}
+
+// CloneOffsets returns a copy whose commits may be changed.
+func CloneOffsets(topics []GroupOffsets) []GroupOffsets {
+	topics = slices.Clone(topics)
+	for i := range topics {
+		topics[i].Commits = slices.Clone(topics[i].Commits)
+	}
+	return topics
+}
