@@ -357,7 +357,7 @@ func answering(s *cluster.Snapshot) (nodes []kafka.Node) {
 	return nodes
 }
 
-// answeringWith returns the brokers of answering that have a capability.
+// answeringWith is like answering, but only returns the brokers that have a capability.
 func (r *pollState) answeringWith(has func(kafka.Identity) bool) []kafka.Node {
 	return slices.DeleteFunc(answering(r.Snapshot), func(n kafka.Node) bool { return !has(r.reader.brokers.Identity(n)) })
 }

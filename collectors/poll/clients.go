@@ -9,7 +9,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
 )
 
-// Clients are all that a reader sends requests with. Ensemble and Registry are nil without ZooKeeper.
+// Clients contains the clients through which a reader sends its requests. Ensemble and Registry are nil without
+// ZooKeeper.
 type Clients struct {
 	Brokers   brokerClient
 	Elections elector

@@ -30,8 +30,8 @@ func isCopying(p *cluster.Partition, adding []int32) bool {
 	return slices.ContainsFunc(adding, func(id int32) bool { return slices.Contains(p.Replicas, id) && !p.InISR(id) })
 }
 
-// requestedReassignments returns the reassignments that ZooKeeper requests. From Kafka 2.4, topics and controllers
-// tell which of them take place.
+// requestedReassignments returns the reassignments that ZooKeeper requests. It returns nil for Kafka 2.4 and later,
+// where the topics and the controller report the running reassignments.
 func (r *pollState) requestedReassignments() cluster.Reassignments {
 	metadata, ok := r.Metadata.Get()
 	if !ok || r.reader.registry == nil || r.HasKRaftController() || r.recordsReassignments() {

@@ -47,7 +47,7 @@ func (r *pollState) readEnsemble(ctx context.Context) (faults []cluster.Fault) {
 	return faults
 }
 
-// isElecting reports whether servers have no leader, and fewer follow one than a quorum takes.
+// isElecting reports whether a server is looking for a leader, and too few voters are serving to form a quorum.
 func isElecting(e *cluster.Ensemble) bool {
 	serving, known := e.ServingVoters()
 	return e.HasMode(cluster.ModeNotServing) && known && serving <= e.ExpectedVoters()/2

@@ -199,8 +199,8 @@ func BrokerIDs(s *Snapshot, matches func(*Broker) bool) (ids []int32) {
 // CountBrokers returns how many brokers the cluster is known to have, including those that are down.
 func CountBrokers(s *Snapshot) int { return len(s.Brokers) - len(BrokerIDs(s, s.IsDecommissioned)) }
 
-// IsDecommissioned reports whether a broker has left the cluster properly: it has no replicas and is not registered.
-// What this poll could not read counts as it was last seen.
+// IsDecommissioned reports whether a broker has left the cluster properly: it has no replicas and is not registered. If
+// this poll could not read the registration or the assignment, the last known state is used.
 func (s *Snapshot) IsDecommissioned(b *Broker) bool {
 	if b.MayHaveHiddenReplicas {
 		return false

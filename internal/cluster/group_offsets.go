@@ -4,8 +4,9 @@ import "slices"
 
 // GroupOffsets contains the committed offsets of a group for one topic.
 type GroupOffsets struct {
-	Topic   string
-	Commits []Commit // sorted by partition; partitions without a commit are missing
+	Topic string
+	// Commits is sorted by partition. Partitions without a commit are omitted.
+	Commits []Commit
 	// Uncommitted contains partitions with messages that are assigned to a member but have no
 	// commit. Their lag is unknown. It is set by package lag.
 	Uncommitted []int32
@@ -65,7 +66,8 @@ type Commit struct {
 	// LagTime is the age of the oldest message that was not committed, or 0 if there is
 	// none.
 	LagTime Age
-	Verdict GroupStatus // empty if the partition was not evaluated
+	// Verdict is empty if the partition was not evaluated.
+	Verdict GroupStatus
 }
 
 // CloneOffsets returns a copy whose commits may be changed.

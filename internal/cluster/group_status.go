@@ -36,7 +36,7 @@ var GroupStatuses = []GroupStatus{
 	StatusStopped, StatusStalled, StatusBlocked, StatusAhead, StatusRewound, StatusMembersMissing, StatusSlow, StatusCatchingUp, StatusUnknown, StatusOK,
 }
 
-// IsStuck reports whether messages wait, and none are consumed.
+// IsStuck reports whether messages are waiting, and none are being consumed.
 func (s GroupStatus) IsStuck() bool {
 	return s == StatusStopped || s == StatusStalled || s == StatusBlocked
 }

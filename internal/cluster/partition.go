@@ -18,45 +18,59 @@ type StateKind uint8
 
 // The kinds of partition state.
 const (
-	StateUnknown  StateKind = iota // the state could not be read or parsed
-	StateAbsent                    // the controller has not elected a leader yet
-	StateLeader                    // only Leader is known
-	StateRecorded                  // Leader, ISR, LeaderEpoch and Version are known
+	// StateUnknown means that the state could not be read or parsed.
+	StateUnknown StateKind = iota
+	// StateAbsent means that the controller has not elected a leader yet.
+	StateAbsent
+	// StateLeader means that only Leader is known.
+	StateLeader
+	// StateRecorded means that Leader, ISR, LeaderEpoch and Version are known.
+	StateRecorded
 )
 
 // Partition is one partition of a topic.
 type Partition struct {
 	ID    int32
 	State StateKind
-	// Unreadable is true if only this partition cannot be read, for example because its znode is damaged.
-	// Totals leave it out, since a problem names it. If the partition was not healthy before, it has its last known state.
+	// Unreadable is true if only this partition cannot be read, for example because its znode is damaged. Cluster
+	// totals omit the partition, and a problem reports it instead. If the partition was not healthy before, it has its
+	// last known state.
 	Unreadable     bool
 	Reassigning    bool
 	WriteRateKnown bool
 
-	// The offsets are read for every commit, so they share a cache line with the ID.
-	Start  Offset // log start offset
-	End    Offset // high watermark
-	Stable Offset // last stable offset; unknown unless it was queried
+	// Start is the log start offset. The offsets are read for every commit, so they share a cache line with the ID.
+	Start Offset
+	// End is the high watermark.
+	End Offset
+	// Stable is the last stable offset. It is unknown unless it was queried.
+	Stable Offset
 
 	// EndEpoch is the leader epoch of LastKnownEnd. It may be too low unless HasEndEpoch is true, which means that the
 	// leader has reported it together with End.
 	EndEpoch    int32
 	HasEndEpoch bool
 
-	LastKnownEnd Offset // last known value of End
+	// LastKnownEnd is the last known value of End.
+	LastKnownEnd Offset
 
-	WriteRate float64 // messages per second; valid if WriteRateKnown is set
+	// WriteRate is in messages per second. It is only valid if WriteRateKnown is set.
+	WriteRate float64
 	// Replicas is in assignment order, so the first one is the preferred leader.
-	Replicas  []int32
-	Adding    []int32 // replicas that a reassignment is adding; they may be out of sync
-	Observers []int32 // replicas that are not expected in the ISR (Confluent Server)
+	Replicas []int32
+	// Adding contains the replicas that a reassignment is adding. They may be out of sync.
+	Adding []int32
+	// Observers are replicas that are not expected in the ISR (Confluent Server).
+	Observers []int32
 	// Leader is NoLeader if there is none. If State is StateUnknown, it may contain a
 	// broker to query for offsets.
-	Leader        int32
-	LastEndLeader int32   // the leader that reported lastKnownEnd
-	ISR           []int32 // in the controller's order
-	Offline       []int32 // replicas on brokers that are down or in failed log directories, if known
+	Leader int32
+	// LastEndLeader is the leader that reported LastKnownEnd.
+	LastEndLeader int32
+	// ISR is in the controller's order.
+	ISR []int32
+	// Offline contains the replicas that are known to be on a stopped broker or in a failed log directory.
+	Offline []int32
 	// ELR contains the eligible leader replicas (KIP-966), which left the ISR but have all committed
 	// messages. It is only read for partitions below their minimum ISR.
 	ELR []int32
@@ -65,7 +79,8 @@ type Partition struct {
 	LastKnownELR []int32
 
 	LeaderEpoch int32
-	Version     int32 // version of the state znode, which increases with every write; NoVersion without a znode
+	// Version is the version of the state znode, which increases with every write. It is NoVersion without a znode.
+	Version int32
 	// States contains the versions of the state znode that a watch has shown, oldest first. It starts with the last one
 	// of the previous poll, if there is one, and is empty without a watch. It may be ahead of ISR, or behind it.
 	States []LeaderAndISR

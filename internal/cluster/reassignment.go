@@ -12,7 +12,7 @@ type Reassignments map[PartitionName][]int32
 // Reassignment is the progress of a partition that is being moved.
 type Reassignment struct {
 	PartitionName
-	// Replicas distinguish another move of the partition.
+	// Replicas is used to tell this move from a later move of the same partition.
 	Replicas []int32 `json:"replicas"`
 	// Awaited are the replicas that must join the ISR before the move ends.
 	Awaited []int32 `json:"awaited,omitempty"`
@@ -20,9 +20,10 @@ type Reassignment struct {
 	NeverInSync []int32 `json:"never_in_sync,omitempty"`
 	// Copying is the lowest number of awaited replicas so far.
 	Copying int `json:"copying"`
-	// BytesLeft is the least that these replicas have lacked. It is nil until their sizes are known.
+	// BytesLeft is the fewest bytes that the awaited replicas have had left to copy. It is nil until their sizes are
+	// known.
 	BytesLeft *int64 `json:"bytes_left,omitempty"`
-	// Progressed is when one of the two last fell, or IsBlocked changed.
+	// Progressed is when Copying or BytesLeft last fell, or IsBlocked changed.
 	Progressed time.Time `json:"progressed"`
 	IsStalled  bool      `json:"stalled,omitempty"`
 	// BytesCopied is the last known size of the replicas outside the ISR.
@@ -33,7 +34,7 @@ type Reassignment struct {
 	IsIgnored bool `json:"ignored,omitempty"`
 }
 
-// Move is a partition in the file of a reassignment.
+// Move is one partition in the JSON file for kafka-reassign-partitions.sh.
 type Move struct {
 	PartitionName
 	Replicas []int32 `json:"replicas"`

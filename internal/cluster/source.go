@@ -12,15 +12,24 @@ type Source string
 
 // The sources of a poll, in the order in which they are read.
 const (
-	SourceEnsemble   Source = "ensemble"   // state of each ZooKeeper server
-	SourceRegistry   Source = "registry"   // registered brokers and the controller
-	SourceProbes     Source = "probes"     // probe of each known broker
-	SourcePartitions Source = "partitions" // assignments, leaders and ISRs
-	SourceGroups     Source = "groups"     // consumer groups and their committed offsets
-	SourceOffsets    Source = "offsets"    // log start and end offsets
-	SourceQuorum     Source = "quorum"     // KRaft controller quorum
-	SourceConfigs    Source = "configs"    // settings of the topics
-	SourceLogDirs    Source = "log_dirs"   // log directories of the brokers
+	// SourceEnsemble is the state of each ZooKeeper server.
+	SourceEnsemble Source = "ensemble"
+	// SourceRegistry is the registered brokers and the controller.
+	SourceRegistry Source = "registry"
+	// SourceProbes is the liveness check of each known broker.
+	SourceProbes Source = "probes"
+	// SourcePartitions is the assignments, leaders and ISRs.
+	SourcePartitions Source = "partitions"
+	// SourceGroups is the consumer groups and their committed offsets.
+	SourceGroups Source = "groups"
+	// SourceOffsets is the log start and end offsets.
+	SourceOffsets Source = "offsets"
+	// SourceQuorum is the KRaft controller quorum.
+	SourceQuorum Source = "quorum"
+	// SourceConfigs is the topic configs.
+	SourceConfigs Source = "configs"
+	// SourceLogDirs is the brokers' log directories.
+	SourceLogDirs Source = "log_dirs"
 )
 
 // Sources lists all sources in the order in which they are read.
@@ -30,13 +39,15 @@ var Sources = []Source{SourceEnsemble, SourceRegistry, SourceProbes, SourceParti
 type Outcome struct {
 	Started  time.Time
 	Finished time.Time
-	Err      error   // set if the source failed for the whole cluster
-	Faults   []Fault // failures of single targets, unordered
+	// Err is set if the source failed for the whole cluster.
+	Err error
+	// Faults are the failures of single targets, in no particular order.
+	Faults []Fault
 	// Passing are retriable errors that are too new to count as faults.
 	Passing []Fault
 }
 
-// BootstrapAddress starts the target of faults of an address in the configuration.
+// BootstrapAddress is the prefix of [Fault.Target] when a configured bootstrap address fails.
 const BootstrapAddress = "bootstrap address "
 
 // BrokerTarget returns the target of the faults of a broker.
@@ -47,8 +58,10 @@ func LookupTarget(id int32) string { return BrokerTarget(id) + ", looking up tim
 
 // Fault is the failure of a single target, such as a broker or ZooKeeper server.
 type Fault struct {
-	Target string // for example "broker 3 at k3:9092"
-	Reason string // a Reason constant, BrokerStatus or ServerStatus; used as a metric label
+	// Target names what has failed, for example "broker 3 at k3:9092".
+	Target string
+	// Reason is a Reason constant, a BrokerStatus or a ServerStatus. It is used as a metric label.
+	Reason string
 	Err    error
 	// Refused is true if evenkeel's user lacks a permission that it never had; see ErrRefused.
 	Refused bool
@@ -57,12 +70,17 @@ type Fault struct {
 // Fault reasons in addition to the values of BrokerStatus and ServerStatus.
 const (
 	ReasonPermission = "permission"
-	ReasonDamaged    = "damaged"   // the data of a znode is invalid
-	ReasonRetriable  = "retriable" // the broker cannot answer yet, for example after an election
-	ReasonLocal      = "local"     // evenkeel has run out of file descriptors, local ports or memory
-	ReasonThrottled  = "throttled" // a quota of the broker has been exceeded
-	ReasonPanic      = "panic"
-	ReasonAbandoned  = "abandoned" // a call is still running after its deadline
+	// ReasonDamaged means that the data of a znode is invalid.
+	ReasonDamaged = "damaged"
+	// ReasonRetriable means that the broker cannot answer yet, for example after an election.
+	ReasonRetriable = "retriable"
+	// ReasonLocal means that evenkeel has run out of file descriptors, local ports or memory.
+	ReasonLocal = "local"
+	// ReasonThrottled means that evenkeel has exceeded a quota on the broker.
+	ReasonThrottled = "throttled"
+	ReasonPanic     = "panic"
+	// ReasonAbandoned means that a call is still running after its deadline.
+	ReasonAbandoned = "abandoned"
 )
 
 // ErrDepends is the error of a source that was not read because another source
@@ -75,8 +93,8 @@ var ErrNoController = errors.New("no active controller answers, broker metadata 
 // ErrThrottled is the error of requests that were not sent because evenkeel has exceeded a quota of the broker.
 var ErrThrottled = errors.New("evenkeel has exceeded a quota")
 
-// ErrRefused is the error of a source that evenkeel's user has never been allowed to read. Many services refuse
-// some requests to everybody, so this is no fault.
+// ErrRefused is the error of a source that evenkeel's user has never been allowed to read. Many services refuse some
+// requests to everybody, so this does not count as a fault.
 var ErrRefused = errors.New("refused by the cluster")
 
 // ErrNotReady is the error of a source that could not be read because of a normal transition,

@@ -10,11 +10,15 @@ import (
 
 // Topic is a topic with its partitions.
 type Topic struct {
-	Name      string
-	ID        string    // topic ID; empty if the release has none
-	Created   int64     // czxid of the topic's znode; 0 if not read from ZooKeeper
-	CreatedAt time.Time // creation time of the znode, by ZooKeeper's clock; zero if not read from ZooKeeper
-	MinISR    int       // min.insync.replicas; 0 if unknown
+	Name string
+	// ID is empty if the release has no topic IDs.
+	ID string
+	// Created is the czxid of the topic's znode, or 0 if the topic was not read from ZooKeeper.
+	Created int64
+	// CreatedAt is the creation time of that znode, by ZooKeeper's clock.
+	CreatedAt time.Time
+	// MinISR is min.insync.replicas, or 0 if that is unknown.
+	MinISR int
 	// MinISRByBroker is nil unless the topic inherits MinISR from brokers that disagree. MinISR is then the highest value.
 	MinISRByBroker map[int32]int
 	// LastMinISR is the last known value, if MinISR is unknown and a partition is still below that value.
@@ -22,7 +26,8 @@ type Topic struct {
 	// StrictMinISR is true if MinISR also applies to partitions with fewer replicas, as up to Kafka 3.6.
 	StrictMinISR bool
 	Settings     TopicSettings
-	Logs         TopicLogs // on the brokers whose log directories are known
+	// Logs covers the replicas on the brokers whose log directories are known.
+	Logs TopicLogs
 	// AssumedLogs are estimates for the replicas that are missing from Logs; see [AssumeLogs].
 	AssumedLogs TopicLogs
 	// LeaderBytes is the size of the leaders' logs, or 0 if one of them is unknown.
@@ -30,11 +35,13 @@ type Topic struct {
 	// LeaderMessages is how many messages these logs had when their sizes were read, or 0 if that is unknown.
 	LeaderMessages int64
 	Deleting       bool
-	Excluded       bool // by the configuration
+	// Excluded is true if the configuration excludes the topic.
+	Excluded bool
 	// DeletionRequested is when the topic was marked for deletion, by ZooKeeper's clock. It is zero if it
 	// was not, or without ZooKeeper. Old releases keep the mark of a topic that they do not delete.
 	DeletionRequested time.Time
-	Unreadable        bool // the topic's entry is damaged or may not be read, so its partitions are unknown
+	// Unreadable is true if the topic's entry is damaged or access to it is denied, so its partitions are unknown.
+	Unreadable bool
 	// SettingsUnreadable is true if only the settings of this topic are unreadable. Totals leave it out.
 	SettingsUnreadable bool
 	// HasSettings is true if the settings of the topic were read.
@@ -47,7 +54,8 @@ type Topic struct {
 	UncleanElection *bool
 	// ThrottleLists has the sides with throttled replicas.
 	ThrottleLists map[ThrottleSide]*ThrottleList
-	Partitions    []Partition // sorted by ID
+	// Partitions is sorted by ID.
+	Partitions []Partition
 }
 
 // MinISROf returns the minimum ISR that the leader of a partition enforces, or 0 if it is unknown.
@@ -76,7 +84,8 @@ func (t *Topic) Same(o *Topic) (same, certain bool) {
 	}
 }
 
-// Identity returns a text that differs for a recreated topic. It is "0" if the release has nothing that does.
+// Identity returns a string that changes when the topic is recreated: its ID, or else the czxid of its znode. It is "0"
+// if neither is known.
 func (t *Topic) Identity() string { return cmp.Or(t.ID, strconv.FormatInt(t.Created, 10)) }
 
 // HasIdentity reports whether an earlier Identity may be that of this topic. An upgrade gives old topics an ID.
@@ -105,7 +114,8 @@ func (t *Topic) Partition(id int32) *Partition {
 		return nil
 	}
 	if uint(id) < uint(len(t.Partitions)) && t.Partitions[id].ID == id {
-		return &t.Partitions[id] // the usual case: no partition is missing
+		// Usually no partition is missing, so the ID is also the index.
+		return &t.Partitions[id]
 	}
 	i, found := sort.Find(len(t.Partitions), func(i int) int { return int(id - t.Partitions[i].ID) })
 	if !found {

@@ -8,9 +8,13 @@ import (
 
 // TopicSettings are settings of a topic that determine its size.
 type TopicSettings struct {
-	CleanupPolicy  string        // such as "delete" or "compact"; "" if unknown
-	RetentionTime  time.Duration // retention.ms; 0 if unknown, and negative if there is no limit
-	RetentionBytes int64         // retention.bytes of each partition; 0 if unknown, and negative if there is no limit
+	// CleanupPolicy is cleanup.policy, such as "delete" or "compact". It is empty if unknown.
+	CleanupPolicy string
+	// RetentionTime is retention.ms. It is 0 if unknown, and negative if there is no limit.
+	RetentionTime time.Duration
+	// RetentionBytes is retention.bytes, which applies per partition. It is 0 if unknown, and negative if there is no
+	// limit.
+	RetentionBytes int64
 	// SegmentTime and SegmentBytes are segment.ms and segment.bytes, or 0 if unknown.
 	SegmentTime  time.Duration
 	SegmentBytes int64
@@ -20,13 +24,13 @@ type TopicSettings struct {
 
 // Retention limits how much of each partition is kept. A limit is 0 if it is unknown.
 type Retention struct {
-	// Key is the setting that has the time.
+	// Key is the name of the topic config that sets Time, such as "retention.ms".
 	Key   string
 	Time  time.Duration
 	Bytes int64
 }
 
-// Forever is the time of a retention without a limit.
+// Forever stands for an unlimited retention time.
 const Forever = 100 * 365 * 24 * time.Hour
 
 // OnDisk returns how much of the topic stays on the disks of the brokers.

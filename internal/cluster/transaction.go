@@ -4,7 +4,8 @@ import "time"
 
 // Transactions is what the last scan of all partitions has found.
 type Transactions struct {
-	// Open counts the partitions with an open transaction. Lasting are those that an earlier scan has found, too.
+	// Open counts the partitions with an open transaction. Lasting contains the transactions that were already open in
+	// an earlier scan.
 	Open    int
 	Lasting []OpenTransaction
 	// MaxTimeout is transaction.max.timeout.ms, or 0 if the brokers do not report it.
