@@ -17,6 +17,7 @@ func (d *Detector) countBrokers() {
 	d.Down = cluster.BrokerIDs(d.Snapshot, func(b *cluster.Broker) bool { return b.IsDown() && counts(b) })
 }
 
+// HasOneBroker reports whether the cluster consists of a single broker.
 func (d *Detector) HasOneBroker() bool { return cluster.CountBrokers(d.Snapshot) == 1 }
 
 // isExpectedDown reports whether a broker is down, but is no part of an outage.

@@ -54,21 +54,27 @@ func (d *Detector) culpritsOf(p *cluster.Problem) []alertstate.Observation {
 	return all
 }
 
+// ProblemCulprit returns the culprit for a problem that no single server or topic causes: the problem itself.
 func ProblemCulprit(p *cluster.Problem) alertstate.Culprit {
 	return alertstate.Culprit{Name: p.Key.String()}
 }
 
+// TopicCulprit returns a topic as a culprit.
 func TopicCulprit(name string) alertstate.Culprit { return alertstate.Culprit{Name: "topic " + name} }
 
+// BrokerCulprit returns a broker with one kind of fault as a culprit. An empty fault stands for the broker as a whole.
 func BrokerCulprit(id int32, fault cluster.ProblemKind) alertstate.Culprit {
 	node := cluster.NodeName(id)
 	return alertstate.Culprit{Name: "broker " + node, Node: node, Fault: string(fault)}
 }
 
+// NodeCulprit returns a broker, KRaft controller or ZooKeeper server as a culprit. See [cluster.NodeName] for the
+// names.
 func (d *Detector) NodeCulprit(node string) alertstate.Observation {
 	return alertstate.Observation{Culprit: alertstate.Culprit{Name: cluster.NameNodes(d.Snapshot, []string{node}), Node: node}}
 }
 
+// NodeCulprits returns a culprit for each broker or KRaft controller ID.
 func (d *Detector) NodeCulprits(ids []int32) (all []alertstate.Observation) {
 	for _, id := range ids {
 		all = append(all, d.NodeCulprit(cluster.NodeName(id)))

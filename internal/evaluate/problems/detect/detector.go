@@ -11,11 +11,11 @@ import (
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
-// How long it is normal that a controller or leaders are elected, and that a source cannot be read, for
-// example while evenkeel connects to ZooKeeper again.
 const (
+	// FailoverPeriod is how long a normal election of a controller or of partition leaders may take.
 	FailoverPeriod = 10 * time.Second
-	RetryPeriod    = time.Minute
+	// RetryPeriod is how long a source may be unreadable, for example while evenkeel reconnects to ZooKeeper.
+	RetryPeriod = time.Minute
 )
 
 // Detector is what a check works with. It has one snapshot, and the problems that earlier checks have found in it.
@@ -24,17 +24,19 @@ type Detector struct {
 	Snapshot *cluster.Snapshot
 	// Metadata is nil if it could not be read.
 	Metadata *cluster.TopicMetadata
-	Alerts   alert.Table
+	// Alerts contains the settings of all alerts.
+	Alerts alert.Table
 	// IsBuiltIn is true if the alerts have no overrides, and the problems only serve to find the objections.
 	IsBuiltIn bool
 	// OnlyGroups is true on the shards that export no alerts on the cluster.
 	OnlyGroups bool
-	// Problems contains what the checks have added so far, and before contains the problems of the last poll.
+	// Problems contains what the checks have added so far, and Before contains the problems of the last poll.
 	Problems []*Finding
 	Before   *alertstate.Tracker
 
+	// Impacts contains the partitions and groups that each fault affects.
 	Impacts *impacts
-	// Brokers is the number of brokers that have replicas and are expected to run, and down lists those that do not.
+	// Brokers is the number of brokers that have replicas and are expected to run, and Down lists those that are down.
 	Brokers int
 	Down    []int32
 	// LastUnreadable is the time of the last poll that could not read the partitions.

@@ -10,6 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
+// BuiltInAlerts contains the alerts without any overrides. It must not be changed.
 var BuiltInAlerts = alert.Defaults()
 
 // Engine runs the checks on each snapshot, and follows their problems from poll to poll. Its zero value is ready to use.

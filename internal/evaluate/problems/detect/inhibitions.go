@@ -11,7 +11,7 @@ import (
 
 // Inhibition hides a problem while its cause has an enabled alert. It never ends an alert that has fired.
 type Inhibition struct {
-	// By contains the alerts of the cause, and when restricts the pairs of problems. Nil matches all.
+	// By contains the alerts of the cause, and When restricts the pairs of problems. Nil matches all.
 	By   Alerts
 	When func(d *Detector, p, cause *Finding) bool
 	// OnlyNew spares a problem that was there before its cause.

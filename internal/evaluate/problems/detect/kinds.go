@@ -18,7 +18,8 @@ type Kind struct {
 	Rank uint8
 	// Check adds the problems of this kind.
 	Check func(*Detector)
-	// Sees reports whether the snapshot has the data in which check would find a problem. Otherwise the problem stays.
+	// Sees reports whether the snapshot has the data in which Check would find a problem. If it does not, the problem
+	// stays open.
 	Sees func(*Detector, *cluster.Problem) bool
 	// Culprits returns the servers or topics that cause a problem. If it is nil, these are the problem's brokers.
 	Culprits func(*Detector, *cluster.Problem) []alertstate.Observation

@@ -31,6 +31,7 @@ type Flapping struct {
 	announced int
 }
 
+// Add counts an event. Set isAnnounced if announced maintenance explains it.
 func (f *Flapping) Add(isAnnounced bool) {
 	f.All++
 	if isAnnounced {
@@ -61,6 +62,7 @@ func (d *Detector) AddFlapping(p cluster.Problem, a *alert.Alert, f Flapping) {
 	d.AddFinding(found)
 }
 
+// IsAnnouncedDown reports whether a broker is down during its announced maintenance.
 func (d *Detector) IsAnnouncedDown(b *cluster.Broker) bool {
 	return b.IsDown() && d.IsAnnounced(cluster.NodeName(b.ID))
 }

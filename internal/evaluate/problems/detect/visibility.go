@@ -48,6 +48,7 @@ func (d *Detector) IsRegistryDenied() bool {
 	return kafka.IsUnauthorized(d.Snapshot.Registrations.Err())
 }
 
+// SeesAnyBroker reports whether at least one broker has responded in this poll.
 func (d *Detector) SeesAnyBroker(*cluster.Problem) bool {
 	return slices.ContainsFunc(d.Snapshot.Brokers, func(b cluster.Broker) bool { return b.Probe.Answered() })
 }

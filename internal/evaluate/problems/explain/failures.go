@@ -54,7 +54,8 @@ func State(state string) Explanation {
 	return Explanation{cmp.Or(failureReasons[state], strings.ReplaceAll(state, "_", " ")), FailureAdvice[state]}
 }
 
-// Error is explain with what the error of a lookup or a TLS handshake adds. Owner is "broker" or "server".
+// Error is like [State], but is more specific if err is a DNS error, a dropped connection or a certificate error. Owner
+// is "broker" or "server".
 func Error(state string, err error, owner string) Explanation {
 	const fails = "the TLS handshake fails because "
 	switch authority := security.ExpiredAuthority(err); {

@@ -32,7 +32,8 @@ func CheckRestart(d *detect.Detector, broker int32) advice.Advice {
 	return step.Run(advice.Shell("evenkeel", "check", "--cluster="+d.Snapshot.Cluster, fmt.Sprint("--restart=", broker)))
 }
 
-// KeepHealthyBrokers returns no warning if the only broker is the controller too, whose restart may be the fix.
+// KeepHealthyBrokers returns [KeepBrokers], unless the only broker is also the controller. Restarting that broker may
+// be the fix.
 func KeepHealthyBrokers(d *detect.Detector) advice.Advice {
 	s := d.Snapshot
 	if !d.HasOneBroker() {
@@ -84,6 +85,7 @@ func FullDisks(d *detect.Detector, p *detect.Finding, brokers ...cluster.Broker)
 	p.Advice = advice.Join(free, KeepSegments, p.Advice)
 }
 
+// KeepSegments is the warning that goes with any advice to free disk space.
 var KeepSegments = advice.DataLoss("keep segments", "Never delete the *.log files in a Kafka log directory, because they contain message data.")
 
 // OnlyLoopback is the advice for a sidecar that only knows the server next to it.
@@ -92,10 +94,12 @@ func OnlyLoopback(whole, setting string) advice.Advice {
 		"If it has servers on other hosts, add one of them to %s.", whole, setting)
 }
 
+// CheckControllerReaches is the step for a broker that is not receiving metadata from the controller.
 var CheckControllerReaches = advice.Do("check controller reaches", "Check that a controller is active, and that it can reach the broker at the address in advertised.listeners. "+
 	"The controller uses this address even in a single-broker cluster.")
 
 var (
+	// RemoveZooKeeper is the step for a ZooKeeper that is down and may no longer be needed.
 	RemoveZooKeeper = advice.Do("remove ZooKeeper", "If the migration is finalized, set kafka.brokers in evenkeel's configuration, and remove the zookeeper section. "+
 		"Otherwise, start ZooKeeper.")
 	// KeepZooKeeperData follows the advice for an ensemble that may have no quorum.
@@ -104,13 +108,17 @@ var (
 )
 
 var (
+	// KeepMetadata warns against wiping a controller while the quorum is lost.
 	KeepMetadata = advice.DataLoss("empty controller", "Do not format or wipe the disk on any controller.")
-	KeepQuorum   = advice.Join(
+	// KeepQuorum contains the warnings for a quorum with a missing controller.
+	KeepQuorum = advice.Join(
 		advice.Warn("keep controllers", "Do not restart any other controller until this one is back online."),
 		advice.DataLoss("empty controller", "Read the KafkaQuorumAtRisk runbook before you format this controller's disk: "+
 			"if a majority of controllers have empty logs, the cluster's metadata is lost."),
 	)
-	KeepBrokers    = advice.Warn("keep brokers", "Do not restart healthy brokers until this is fixed.")
+	// KeepBrokers warns against restarting healthy brokers. See also [KeepHealthyBrokers].
+	KeepBrokers = advice.Warn("keep brokers", "Do not restart healthy brokers until this is fixed.")
+	// KeepAllBrokers warns against restarting any broker.
 	KeepAllBrokers = advice.Warn("keep all brokers", "Do not restart any broker until this is fixed.")
 )
 

@@ -54,8 +54,8 @@ func checkImbalance(d *detect.Detector) {
 	d.AddFinding(p)
 }
 
-// ExplainImbalance gives the imbalance its reason and its advice. That is a step of its own after [Tracker.Update],
-// because other problems block elections. Started are the problems that have started with the snapshot.
+// ExplainImbalance gives the imbalance its reason and its advice. It runs after all problems have been updated, because
+// other problems can block elections. Started are the problems that have started with the snapshot.
 func ExplainImbalance(s *cluster.Snapshot, started []cluster.Problem, outlook func(*cluster.Snapshot) cluster.ElectionOutlook) {
 	isImbalance := func(p cluster.Problem) bool { return p.Key == cluster.KeyImbalance }
 	i := slices.IndexFunc(s.Problems, isImbalance)

@@ -105,7 +105,8 @@ func needsQuorum(_ *detect.Detector, p, cause *detect.Finding) bool {
 	return cause.Key == cluster.KeyEnsemble && source == cluster.SourceRegistry
 }
 
-// IsCritical reports whether the cause is critical by default. Effects that were kept from an earlier poll do not count.
+// isCritical reports whether the cause is critical by default. Effects that were kept from an earlier poll do not
+// count.
 func isCritical(d *detect.Detector, _, cause *detect.Finding) bool {
 	return slices.ContainsFunc(cause.Conditions, func(name string) bool {
 		isCurrent := name == cause.Alert || d.Impacts.Of(cause.Key).IsCritical()

@@ -226,7 +226,7 @@ func isUnannounced(d *detect.Detector, f cluster.Fault) bool {
 	})
 }
 
-// Error describes an error with a known cause.
+// explainError describes an error with a known cause.
 func explainError(p *detect.Finding, err error) {
 	switch {
 	case errors.Is(err, kafka.ErrNoGroupList):
