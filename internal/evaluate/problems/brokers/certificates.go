@@ -50,7 +50,8 @@ func seesCertificates(d *detect.Detector, p *cluster.Problem) bool {
 	if len(chains) == 0 {
 		return !usesTLS
 	}
-	return !slices.ContainsFunc(chains, func(c cluster.Chain) bool { return len(c.Certificates) == 0 && !isUnused(d, role, c) })
+	isUnread := func(c cluster.Chain) bool { return len(c.Certificates) == 0 && !isUnused(d, role, c) }
+	return !slices.ContainsFunc(chains, isUnread)
 }
 
 // isUnused reports whether a chain is that of a broker that was removed, or of a ZooKeeper that is no longer needed.

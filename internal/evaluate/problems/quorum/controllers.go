@@ -228,7 +228,8 @@ func checkQuorum(d *detect.Detector) {
 // checkLateVoters counts the time before a controller is considered down, which may be most of each of many short
 // outages. A broker with an alert counts for itself.
 func checkLateVoters(d *detect.Detector, q *cluster.Quorum) {
-	late := slices.DeleteFunc(cluster.LateVoters(q), func(voter cluster.QuorumReplica) bool { return hasBrokerAlert(d, voter) })
+	hasAlert := func(voter cluster.QuorumReplica) bool { return hasBrokerAlert(d, voter) }
+	late := slices.DeleteFunc(cluster.LateVoters(q), hasAlert)
 	if len(late) == 0 {
 		return
 	}

@@ -127,7 +127,11 @@ func seesEpoch(d *detect.Detector, _ *cluster.Problem) bool {
 func votersAreBrokers(d *detect.Detector, _, cause *detect.Finding) bool {
 	q, _ := d.Snapshot.Quorum.Get()
 	missing := slices.DeleteFunc(slices.Clone(q.Voters), q.Follows)
-	return len(missing) > 0 && cause.Key == cluster.BrokerKey(missing[0].ID) && len(slices.DeleteFunc(missing, func(voter cluster.QuorumReplica) bool { return hasBrokerAlert(d, voter) })) == 0
+	if len(missing) == 0 || cause.Key != cluster.BrokerKey(missing[0].ID) {
+		return false
+	}
+	hasAlert := func(voter cluster.QuorumReplica) bool { return hasBrokerAlert(d, voter) }
+	return len(slices.DeleteFunc(missing, hasAlert)) == 0
 }
 
 func missingVoters(d *detect.Detector, _ *cluster.Problem) (all []alertstate.Observation) {

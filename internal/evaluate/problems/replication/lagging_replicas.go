@@ -36,7 +36,8 @@ func checkLaggingReplicas(d *detect.Detector) {
 	// It also misses the restarts during a time in which it cannot read the partitions.
 	wasUnreadable := d.Snapshot.Finished.Sub(d.LastUnreadable) < cluster.CatchUpPeriod
 	mayHaveMissedRestart := isNew || wasUnreadable
-	if mayHaveMissedRestart && slices.ContainsFunc(d.Snapshot.Brokers, func(b cluster.Broker) bool { return mayHaveRestarted(d, b) }) {
+	mayBeRestarted := func(b cluster.Broker) bool { return mayHaveRestarted(d, b) }
+	if mayHaveMissedRestart && slices.ContainsFunc(d.Snapshot.Brokers, mayBeRestarted) {
 		p.Advice = waitIfRestarted
 	}
 	explainLag(d, &p, suspects)

@@ -118,8 +118,9 @@ func topicDenial(d *detect.Detector) denial {
 			return denial{isLifted: true}
 		}
 	}
+	isInOutage := func(t cluster.Topic) bool { return hasNoLeaderToAsk(d, t) }
 	// ZooKeeper shows all topics, but their offsets come from the brokers.
-	if hasDeniedRequest(d, cluster.SourceOffsets) && !slices.ContainsFunc(d.Metadata.Topics, func(t cluster.Topic) bool { return hasNoLeaderToAsk(d, t) }) {
+	if hasDeniedRequest(d, cluster.SourceOffsets) && !slices.ContainsFunc(d.Metadata.Topics, isInOutage) {
 		return denial{missing: describe, disables: groupAlerts}
 	}
 	return denial{isLifted: isFullyRead(d, cluster.SourceOffsets)}

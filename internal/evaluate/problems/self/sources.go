@@ -210,9 +210,10 @@ func addSourceFailed(d *detect.Detector, source cluster.Source, err error) {
 // addReadFailure adds a problem that failed requests have caused. A running instance waits to see whether they fail
 // again. A command cannot wait, so it only excuses brokers in maintenance.
 func addReadFailure(d *detect.Detector, p detect.Finding, faults ...cluster.Fault) *detect.Finding {
+	isUnexpected := func(f cluster.Fault) bool { return isUnannounced(d, f) }
 	if !d.Snapshot.IsSinglePoll {
 		p.Tolerated = detect.RetryPeriod
-	} else if len(faults) > 0 && !slices.ContainsFunc(faults, func(f cluster.Fault) bool { return isUnannounced(d, f) }) {
+	} else if len(faults) > 0 && !slices.ContainsFunc(faults, isUnexpected) {
 		p.Severity = cluster.SeverityInfo
 	}
 	return d.AddFinding(p)
