@@ -67,8 +67,10 @@ func TestOneFaultOneAlert(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		table alert.Table
-		steps []func(time.Duration) *cluster.Snapshot // a quarter of an hour each
-		want  []string                                // at the end of each step
+		// Each step lasts 15 minutes.
+		steps []func(time.Duration) *cluster.Snapshot
+		// want contains the alerts that are firing at the end of each step.
+		want []string
 	}{
 		"one broker": {
 			steps: []func(time.Duration) *cluster.Snapshot{brokersDown(1, 1), brokersDown(1)},

@@ -188,7 +188,7 @@ func firstStep(p *cluster.Problem) advice.Advice {
 	if p.Key.Kind == cluster.KindRisk {
 		return p.Advice
 	}
-	// A backup only prepares the first action.
+	// A backup only prepares for the first action, so that action is included too.
 	first := advice.First(p.Advice, append([]advice.ID{cluster.BackupID}, partialSteps...)...)
 	if p.Detail != "" && slices.ContainsFunc(errorSteps, first.Has) {
 		first.Add(advice.Do("see error", "The error message is on the status page."))

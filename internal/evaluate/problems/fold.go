@@ -14,7 +14,7 @@ const maxFoldedNames = 10
 
 // isCovered reports whether a problem is a part that adds nothing to the problems that are listed above it.
 func isCovered(p *cluster.Problem, above []cluster.Problem) bool {
-	// A part comes first if its greater problem is still tolerated.
+	// A part can be sorted first while the problem that it belongs to is still tolerated. It is then shown.
 	if !p.Part || !p.Observed || len(above) == 0 {
 		return false
 	}

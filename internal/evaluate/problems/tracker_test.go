@@ -193,7 +193,8 @@ func TestEffectsBelongToCauses(t *testing.T) {
 		name     string
 		metadata *cluster.TopicMetadata
 		brokers  []cluster.Broker
-		effects  map[string]string // by problem, the most important first
+		// effects contains the effects of each problem, the most important first.
+		effects  map[string]string
 		problems string
 		verdict  cluster.Verdict
 	}{
@@ -295,7 +296,8 @@ func TestProblemsOfUnstableCluster(t *testing.T) {
 		}
 	}
 	clustertest.Equal(t, "registrations that cannot be read", play(9, 5*time.Minute, unread), "")
-	migrated := func(i int, s *cluster.Snapshot, _ *changes) { // from ZooKeeper to KRaft and back, again and again
+	// The cluster keeps switching between ZooKeeper and KRaft.
+	migrated := func(i int, s *cluster.Snapshot, _ *changes) {
 		if i%2 == 0 {
 			s.Brokers[0].Registration.Registered = time.Unix(1, 0)
 		}

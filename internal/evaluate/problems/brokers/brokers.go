@@ -98,8 +98,8 @@ func checkAddresses(d *detect.Detector) {
 	}
 }
 
-// manyDownCulprits counts brokers that stop later only indirectly, unless they are many by themselves. Each of them has
-// KafkaBrokerDown, as on a healthy cluster.
+// manyDownCulprits returns the brokers that are down as culprits. Brokers that stop after the alert has fired are only
+// indirect culprits, unless there are enough of them to fire it again. Each of them gets KafkaBrokerDown instead.
 func manyDownCulprits(d *detect.Detector) (all []alertstate.Observation) {
 	isReported := func(id int32) bool {
 		return d.IsReported(alert.ManyBrokersDown, detect.BrokerCulprit(id, cluster.KindBroker))
@@ -269,7 +269,7 @@ func checkBroker(d *detect.Detector, b *cluster.Broker) {
 	case status == cluster.BrokerUnregistered || status == cluster.BrokerFenced:
 		addBrokerDown(d, b)
 	case status == cluster.BrokerUnknown && b.Address != "":
-		// checkLocal reports that.
+		// evenkeel could not send the request, which checkLocal in package self reports.
 	case status == cluster.BrokerUnknown:
 		addBrokerWithoutAddress(d, b)
 	default:

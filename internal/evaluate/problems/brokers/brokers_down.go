@@ -94,7 +94,8 @@ func lacksListener(s *cluster.Snapshot, b *cluster.Broker) bool {
 	return cluster.IsFetching(s, b) && b.Probe.LeadsNowhere()
 }
 
-// finishStart does not rule out the way to the controllers: a node can copy the log and still find none to register with.
+// finishStart returns the steps for a broker that is fetching the metadata log but has not finished starting. They
+// include the quorum settings, because a node can fetch the log and still find no controller to register with.
 func finishStart(d *detect.Detector, broker int32) advice.Advice {
 	var check advice.Advice
 	if d.Snapshot.LosesQuorum([]int32{broker}, cluster.AsItIs) {
@@ -155,7 +156,7 @@ func quorumOf(d *detect.Detector, b *cluster.Broker) string {
 // explainSilence says what is found at the addresses of the brokers that are down. Their processes may still run.
 func explainSilence(d *detect.Detector, p *detect.Finding) {
 	byStatus := map[cluster.BrokerStatus][]int32{}
-	// The last brokers have the last in-sync replicas of offline partitions.
+	// last contains the brokers that hold the last in-sync replicas of offline partitions.
 	var last, fetching, replaced, running, stopped []int32
 	for i := range d.Snapshot.Brokers {
 		b := &d.Snapshot.Brokers[i]

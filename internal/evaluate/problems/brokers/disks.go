@@ -16,9 +16,11 @@ import (
 )
 
 const (
-	// diskResolvedTime is how much time must be left again, because sizes go up and down.
+	// diskResolvedTime is how far away the forecast must be for the problem to resolve. It is longer than the warning
+	// time, because sizes go up and down.
 	diskResolvedTime = 2 * cluster.DiskWarningTime
-	// Below diskCriticalTime or diskCriticalPercent of free space, nobody can wait any more.
+	// The problem is critical if the disk will be full within diskCriticalTime, or has less than diskCriticalPercent
+	// free.
 	diskCriticalTime    = 2 * time.Hour
 	diskCriticalPercent = 1
 )
@@ -177,8 +179,8 @@ func howToFree(d *detect.Detector, broker int32, disk *cluster.Disk) advice.Advi
 	return advice.Join(addSpace, howToShorten(d, t, float64(disk.Logs[g.Topic].Bytes)/g.Rate))
 }
 
-// howToShorten returns the command that halves what a topic keeps on the disks, and what it costs. At its pace, the
-// topic has grown to its size within some seconds.
+// howToShorten returns the command that halves what a topic keeps on the disks, and what it costs. The seconds argument
+// is how long the topic takes to reach its current size at its current growth rate.
 func howToShorten(d *detect.Detector, t *cluster.Topic, seconds float64) advice.Advice {
 	retention := t.Settings.OnDisk()
 	stored := time.Duration(min(seconds, cmp.Or(retention.Time, cluster.Forever).Seconds())) * time.Second

@@ -24,13 +24,16 @@ func TestFillingDisk(t *testing.T) {
 	var tracker problems.Tracker
 	for _, step := range []struct {
 		dirs []cluster.LogDir
-		want cluster.Severity // 0: no problem
+		// want is 0 if there should be no problem.
+		want cluster.Severity
 		seen bool
 	}{
 		{dir(40 * time.Hour), 0, true},
 		{dir(30 * time.Hour), cluster.SeverityWarning, true},
-		{dir(40 * time.Hour), cluster.SeverityWarning, true}, // sizes go up and down
-		{nil, cluster.SeverityWarning, false},                // unknown
+		// The problem stays, because sizes go up and down.
+		{dir(40 * time.Hour), cluster.SeverityWarning, true},
+		// The problem also stays while the sizes are unknown.
+		{nil, cluster.SeverityWarning, false},
 		{dir(time.Hour), cluster.SeverityCritical, true},
 		{dir(80 * time.Hour), 0, true},
 	} {

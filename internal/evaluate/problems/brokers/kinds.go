@@ -120,14 +120,16 @@ var HealthKinds = detect.Table{
 	},
 }
 
-// keepsBrokersDown is for a ZooKeeper that is known to have no quorum. No broker can start without it.
+// keepsBrokersDown reports whether the cause is a ZooKeeper ensemble that is known to have no quorum. No broker can
+// start without it.
 func keepsBrokersDown(d *detect.Detector, p, cause *detect.Finding) bool {
 	return !cause.Visibility && detect.NeedsZooKeeper(d, p, cause)
 }
 
 func isPartOfOutage(d *detect.Detector, p, cause *detect.Finding) bool {
 	if cause.Key == cluster.KeyBrokersDown {
-		// One alert is enough, but a broker that keeps failing is unreliable for longer than that alert lasts.
+		// One alert covers all of these brokers. The objections still need each broker's problem, because a broker that
+		// keeps failing stays unreliable after that alert has resolved.
 		return !d.IsBuiltIn && d.Impacts.DownTogether[p.Brokers[0]]
 	}
 	return p.Alert == alert.BrokerUnreachable.Name && !p.Visibility
@@ -139,14 +141,15 @@ func isLostVoter(d *detect.Detector, p, cause *detect.Finding) bool {
 	return lacksVoters && slices.Contains(d.Snapshot.LastVoters, p.Brokers[0]) && isPartOfOutage(d, p, cause)
 }
 
-// isOutOfService only applies to partitions, because no other problem says that groups cannot commit.
+// isOutOfService reports whether another problem of the broker explains why it is not serving its partitions. It does
+// not apply to the groups that the broker coordinates, because no other problem says that they cannot commit.
 func isOutOfService(_ *detect.Detector, p, cause *detect.Finding) bool {
 	stopsClients := cause.Key.Kind != cluster.KindDisk && cause.Rank <= detect.RankPartitions
 	return stopsClients && p.Key.Item == string(cluster.SourceOffsets) && slices.Contains(cause.Brokers, p.Brokers[0])
 }
 
-// waitsForFollowers is for a new leader, which serves no offsets until its high watermark has caught up. In Kafka 3.7 and
-// later, that takes min.insync.replicas replicas.
+// waitsForFollowers reports whether the broker leads a partition that is below its minimum ISR. A new leader serves no
+// offsets until its high watermark has caught up. In Kafka 3.7 and later, that takes min.insync.replicas replicas.
 func waitsForFollowers(d *detect.Detector, p, _ *detect.Finding) bool {
 	return p.Key.Item == string(cluster.SourceOffsets) && d.Impacts.BlockedLeaders[p.Brokers[0]]
 }

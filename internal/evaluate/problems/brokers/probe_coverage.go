@@ -12,7 +12,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
-// checkProbe adds the brokers that the probe should check and does not. One that accepts nothing is a problem itself.
+// checkProbe adds the brokers that the probe should check and does not. It omits brokers that accept no writes, which
+// checkWrites reports.
 func checkProbe(d *detect.Detector) {
 	s := d.Snapshot
 	if s.Probing == nil {
@@ -27,7 +28,8 @@ func checkProbe(d *detect.Detector) {
 		Text:    "The probe does not check " + cluster.BrokerNames(unprobed).Brokers(),
 		Effects: []cluster.Effect{{Text: "evenkeel would not notice a hung disk"}},
 	}}
-	// A broker that is leaving must not excuse the others.
+	// Explain a broker that is not being drained, if there is one. A drained broker's reason would excuse the others
+	// too.
 	first := max(slices.IndexFunc(unprobed, func(id int32) bool { return !slices.Contains(s.Probing.Leaving, id) }), 0)
 	explainProbe(d, &p, s.Broker(unprobed[first]))
 	d.AddFinding(p)

@@ -23,7 +23,8 @@ func writeProblems(s *cluster.Snapshot) []cluster.Problem {
 func TestWrites(t *testing.T) {
 	for name, c := range map[string]struct {
 		broker cluster.Broker
-		want   string // the problem's text
+		// want is the text of the problem.
+		want string
 	}{
 		"healthy":                {cluster.Broker{EndToEnd: &cluster.EndToEnd{AckTime: time.Second}}, ""},
 		"a follower hangs":       {cluster.Broker{EndToEnd: &cluster.EndToEnd{Waiting: 10 * time.Second}}, ""},

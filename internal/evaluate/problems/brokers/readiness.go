@@ -10,7 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
-// checkReady adds a broker that keeps answering with errors that should pass.
+// checkReady reports a broker that keeps responding with retriable errors.
 func checkReady(d *detect.Detector, b *cluster.Broker) {
 	for _, source := range []cluster.Source{cluster.SourceGroups, cluster.SourceOffsets} {
 		outcome := d.Snapshot.Outcomes[source]
@@ -45,7 +45,8 @@ func checkReady(d *detect.Detector, b *cluster.Broker) {
 		case i < len(outcome.Faults):
 			d.AddFinding(p)
 		case d.Snapshot.IsSinglePoll && source == cluster.SourceGroups:
-			// A command cannot wait. Offsets are different, because their requests fail whenever a leader moves during a poll.
+			// A command polls only once, so it reports a coordinator's error at once. It does not do so for offsets,
+			// because those requests fail whenever a leader moves during a poll.
 			d.AddFinding(p)
 		default:
 			d.AddEarly(p)

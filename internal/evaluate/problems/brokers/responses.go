@@ -15,7 +15,8 @@ func responses(d *detect.Detector) map[int32]cluster.Responses {
 	return d.Snapshot.History.Responses
 }
 
-// isSlow reports whether a broker is repeatedly slower than the others. If most brokers take turns at that, none is.
+// isSlow reports whether a broker is repeatedly slower than the others. If that is true of most brokers, none of them
+// counts as slow.
 func isSlow(d *detect.Detector, broker int32) bool {
 	all := responses(d)
 	if all[broker].Slow < cluster.SlowResponses {

@@ -27,7 +27,8 @@ func checkRegistrations(d *detect.Detector, b *cluster.Broker) {
 	}
 }
 
-// checkEndlessRoll is the backstop for orderly restarts. It names the node that has reached the last round first.
+// checkEndlessRoll reports a rolling restart that keeps going, because orderly restarts cause no other alert. It names
+// the node that was first to restart [cluster.EndlessRounds] times.
 func checkEndlessRoll(d *detect.Detector) {
 	s := d.Snapshot
 	var first []cluster.Restart

@@ -72,7 +72,8 @@ func (orders startOrders) add(key cluster.ProblemKey, name cluster.PartitionName
 	order.complete = append(order.complete, complete...)
 }
 
-// addStartOrders puts the order before the other steps. It must run after the brokers and their log directories are checked.
+// addStartOrders adds the order in which to start the brokers as the first step of the advice. It must run after the
+// brokers and their log directories are checked.
 func addStartOrders(d *detect.Detector) {
 	orders := findStartOrders(d)
 	for _, p := range d.Problems {

@@ -20,13 +20,14 @@ func (d *Detector) countBrokers() {
 // HasOneBroker reports whether the cluster consists of a single broker.
 func (d *Detector) HasOneBroker() bool { return cluster.CountBrokers(d.Snapshot) == 1 }
 
-// isExpectedDown reports whether a broker is down, but is no part of an outage.
+// isExpectedDown reports whether a broker is down, because it was removed or is in maintenance.
 func (d *Detector) isExpectedDown(b *cluster.Broker) bool {
 	return d.Snapshot.IsRemoved(b) || d.IsAnnouncedDown(b)
 }
 
-// AreMany reports whether stopped brokers are one problem: several, and more than a tenth or a whole rack. Up to a third
-// of the cluster may be in an orderly restart.
+// AreMany reports whether stopped brokers should be reported as one problem. Their number must exceed the alert's
+// threshold, and they must fill a rack or be more than a tenth of the cluster. Brokers in an orderly restart do not
+// count toward that tenth, unless more than a third of the cluster is down.
 func (d *Detector) AreMany(down []int32) bool {
 	s := d.Snapshot
 	areSeveral := func(ids []int32) bool { return d.Exceeds(alert.ManyBrokersDown, float64(len(ids))) }

@@ -18,7 +18,8 @@ func (d *Detector) observe(p *alertstate.Finding, condition cluster.AlertState) 
 		all = slices.DeleteFunc(all, func(o alertstate.Observation) bool { return !o.IsIndirect })
 		return append(d.outageCulprits(p.Key, condition.Name), all...)
 	case p.Key.Kind == cluster.KindGroup:
-		// A group that is losing messages is behind, however late evenkeel can prove its lag.
+		// Lag never counts as a new failure. A group that is losing messages is already behind, even if evenkeel can
+		// only prove the lag later.
 		all[0].IsIndirect = condition.Name == alert.Lagging.Name
 	case p.Culprits != nil:
 		all = slices.Clone(p.Culprits)

@@ -49,14 +49,15 @@ type Detector struct {
 	kinds Table
 	// kind is the one that is being checked.
 	kind *Kind
-	// configured knows which failures have been reported. It is the tracker that has the configured alerts.
+	// configured is the tracker that applies the alert overrides, so it knows which failures have been reported.
 	configured *alertstate.Tracker
 	accepted   config.Risks
 	// ignores reports whether a problem is turned off.
 	ignores func(cluster.ProblemKey) bool
-	// early contains the problems that are too new to be shown. Their time counts if they keep coming back.
+	// early contains the problems that are too new to be shown. Their durations add up if they keep coming back.
 	early []*alertstate.Finding
-	// lacksGroup reports whether a group is known to be absent. lackedGroup is that of the last poll, or nil.
+	// lacksGroup reports whether a group is known to be absent. lackedGroup is the same function from the last poll, or
+	// nil.
 	lacksGroup  func(name string) bool
 	lackedGroup func(name string) bool
 }
@@ -132,8 +133,8 @@ func (d *Detector) AlertStart(a *alert.Alert) time.Time {
 // Add is AddFinding for a problem that needs no further settings.
 func (d *Detector) Add(p cluster.Problem) *Finding { return d.AddFinding(Finding{Problem: p}) }
 
-// AddFinding adds a problem of the kind that is being checked, which completes it. It causes its alert, unless its
-// severity is SeverityInfo.
+// AddFinding adds a problem of the kind that is being checked, and fills in that kind's defaults. The problem causes
+// its alert unless its severity is SeverityInfo.
 func (d *Detector) AddFinding(p Finding) *Finding {
 	d.kind.complete(&p.Problem)
 	(*alertstate.Finding)(&p).CompleteConditions(d.Alerts)
@@ -141,7 +142,7 @@ func (d *Detector) AddFinding(p Finding) *Finding {
 	return &p
 }
 
-// AddEarly adds a problem of the kind that is being checked to the early ones.
+// AddEarly records a problem that is too new to be shown. Its duration counts if the problem keeps coming back.
 func (d *Detector) AddEarly(p Finding) {
 	d.kind.complete(&p.Problem)
 	d.early = append(d.early, (*alertstate.Finding)(&p))
@@ -180,8 +181,8 @@ func (d *Detector) IsReported(a *alert.Alert, c alertstate.Culprit) bool {
 // IsGroupAbsent reports whether this poll has asked the group's coordinator, and has not found the group.
 func (d *Detector) IsGroupAbsent(name string) bool { return d.lacksGroup(name) }
 
-// IsGroupDeleted reports whether a group has been absent for two polls. While a coordinator moves, one poll may find its
-// groups neither at the old broker nor at the new one. Only a command cannot wait for a second poll.
+// IsGroupDeleted reports whether a group has been absent for two polls. While a coordinator moves, one poll may find
+// its groups neither at the old broker nor at the new one. A command polls only once, so one poll is enough there.
 func (d *Detector) IsGroupDeleted(name string) bool {
 	if d.lackedGroup == nil {
 		return d.Snapshot.IsSinglePoll && d.lacksGroup(name)

@@ -9,7 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 )
 
-// Finding is a problem with what only matters for its detection.
+// Finding is a problem as a check reports it, with the extra settings that decide when it is shown and when it alerts.
 type Finding alertstate.Finding
 
 // SetCause records the state of a server, and the error behind it, which may be nil.

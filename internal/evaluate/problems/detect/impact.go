@@ -12,7 +12,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
-// impact is what follows from one cause, such as a broker that is down.
+// impact contains the partitions and groups that are affected by one cause, such as a broker that is down.
 type impact struct {
 	Offline         cluster.Names
 	Unreachable     cluster.Names
@@ -97,8 +97,8 @@ func (c *circumstances) equal(other *circumstances) bool {
 	return maps.Equal(c.DownTogether, other.DownTogether) && slices.Equal(c.announced, other.announced) && c.brokerDown == other.brokerDown
 }
 
-// impacts assigns every partition that is not in order to its causes, which are the keys of
-// problems. A partition without a leader counts only as offline.
+// impacts assigns every unhealthy partition to its causes, which are the keys of problems. A partition without a leader
+// counts only as offline.
 type impacts struct {
 	circumstances
 	snapshot   *cluster.Snapshot
@@ -153,7 +153,8 @@ func (d *Detector) newImpacts(c circumstances) *impacts {
 	if z := s.Summary; !ok || z == nil || !z.RegistryKnown || z.Offline+z.LeaderUnreachable+z.UnderMinISR+z.TotalUnderReplicated() == 0 {
 		return i
 	}
-	for _, internal := range []bool{false, true} { // name the users' topics first
+	// Internal topics go last, so that the users' topics are named first.
+	for _, internal := range []bool{false, true} {
 		for t, p := range metadata.Partitions() {
 			if !t.Deleting && strings.HasPrefix(t.Name, "__") == internal {
 				i.addPartition(t, p)
@@ -191,7 +192,8 @@ func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	}
 	name := cluster.NameOf(t, p)
 	missing := p.MissingReplicas()
-	if HasTooFewReplicas(t, p) { // writes fail even if all replicas return
+	// Writes to such a partition fail even if all of its replicas return.
+	if HasTooFewReplicas(t, p) {
 		i.Of(cluster.KeyMinISR).UnderMinISR.AddPartition(name)
 		i.shareOf(cluster.KeyMinISR, share{alert.UnderMinISR, TopicCulprit(t.Name)}).AddPartition(name)
 		// Other topics can work like this for years, with acks=1.
@@ -263,7 +265,8 @@ func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 	for _, cause := range causes {
 		add(cause)
 	}
-	if slices.Contains(causes, cluster.KeyBrokersDown) { // any of these brokers helps
+	// Starting any of these brokers brings the partition back, so it also counts for each of them.
+	if slices.Contains(causes, cluster.KeyBrokersDown) {
 		for _, id := range electable {
 			if i.DownTogether[id] {
 				add(cluster.BrokerKey(id))
@@ -312,7 +315,8 @@ func (i *impacts) isAcceptedMaintenance(t *cluster.Topic, p *cluster.Partition) 
 	return !slices.ContainsFunc(lost, isUnexpected) && cluster.AcceptsLoss(i.snapshot, t.Name, lost)
 }
 
-// appendCauses adds to an empty list why each of the replicas is not available, or otherwise if none has a fault.
+// appendCauses appends the problems that make the replicas unavailable to causes, which must be empty. If no replica
+// has a fault, it appends the key given as otherwise.
 func (i *impacts) appendCauses(causes []cluster.ProblemKey, p *cluster.Partition, replicas []int32, otherwise cluster.ProblemKey) []cluster.ProblemKey {
 	for _, id := range replicas {
 		if cause, _ := i.faultOf(p, id); cause.Kind != "" && !slices.Contains(causes, cause) {
@@ -351,7 +355,7 @@ func (i *impacts) lagsUnexpectedly(p *cluster.Partition, id int32) bool {
 	return i.registered[p.Leader] && !isRestarting && slices.Contains(p.MissingReplicas(), id)
 }
 
-// cached returns a function that formats each value only once.
+// cached returns a function that computes the result for each argument only once.
 func cached[T comparable, R any](format func(T) R) func(T) R {
 	texts := map[T]R{}
 	return func(value T) R {

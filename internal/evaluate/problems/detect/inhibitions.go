@@ -52,7 +52,8 @@ func (d *Detector) inhibit(kind cluster.ProblemKind, rule Inhibition) {
 		switch {
 		case i < 0, rule.OnlyNew && old != nil:
 			return false
-		// A problem that cannot be checked would stay, and fire, if it were only left out.
+		// Dropping a problem that cannot be checked would not resolve it, and its alert would fire. So it becomes a
+		// part.
 		case rule.AsPart, old != nil && !d.kinds.Of(p.Key).Sees(d, old):
 			p.Part = true
 			p.PartOf = causes[i].Key

@@ -42,8 +42,9 @@ func dependencies(g *cluster.Group, offsetsTopic *cluster.Topic) iter.Seq[cluste
 	}
 }
 
-// addUncontrolled adds the outages of a cluster whose ISRs are unknown. If its brokers are also its controllers, the loss
-// of most nodes leaves nobody to report them.
+// addUncontrolled adds the outages of a cluster whose ISRs are unknown. A partition counts if most of its replicas do
+// not respond. When the brokers are also the controllers, losing most of them leaves no controller to mark partitions
+// as offline.
 func (i *impacts) addUncontrolled(metadata *cluster.TopicMetadata) {
 	causes := []cluster.ProblemKey{cluster.KeyController}
 	start := i.StartOf(alert.NoController, alertstate.Culprit{Name: cluster.KeyController.String()})

@@ -12,7 +12,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 )
 
-// IsAnnounced reports whether a node is expected to be down or catching up. That never makes an objection go away.
+// IsAnnounced reports whether a node is expected to be down or catching up. It is always false while objections are
+// computed, so that maintenance cannot lift one.
 func (d *Detector) IsAnnounced(node string) bool {
 	return !d.IsBuiltIn && cluster.InMaintenance(d.Snapshot, node)
 }
@@ -100,8 +101,9 @@ func (d *Detector) applyPlannedWork() {
 	}
 }
 
-// restartDelay lets the delay of an alert on the whole cluster run from the planned restart of the node that has caused
-// it for longest. In a roll, one node or another may always be away or waiting for its leaders.
+// restartDelay restarts the delay of a cluster-wide alert if all of its current nodes had a planned restart since the
+// condition began. The delay then runs from the earliest of these restarts. Otherwise a long rolling restart would fire
+// the alert, because some node is always down or waiting for its leaders.
 func (d *Detector) restartDelay(p *Finding, nodes []string) {
 	a := d.Alerts[p.Alert]
 	ongoing := d.AlertStart(&a)
@@ -153,7 +155,8 @@ func (d *Detector) hasLeftMaintenance(node string) bool {
 	return !r.Announced.IsZero() && (r.Ended.IsZero() || r.Ended.Equal(d.Snapshot.Finished))
 }
 
-// keepDelay lets the time in maintenance count towards the delay of a problem's alert, which does not fire in the past.
+// keepDelay lets the time in maintenance count toward the delay of a problem's alert. At most the whole delay is
+// counted, so the firing time is never in the past.
 func (d *Detector) keepDelay(p *Finding) {
 	if old := d.Before.Problem(p.Key); old != nil && len(old.Alerts) == 0 && p.Key != cluster.KeyImbalance {
 		p.DelayStart = slices.MaxFunc([]time.Time{old.Since, d.Snapshot.Finished.Add(-d.Alerts[p.Alert].After)}, time.Time.Compare)
@@ -169,7 +172,8 @@ func (d *Detector) markOverdue(p *Finding, a *cluster.Announcement) {
 	extend := advice.Shell("evenkeel", "maintenance", a.Node, "--cluster="+d.Snapshot.Cluster, "--for=1h")
 	p.Advice = advice.Join(ask.Run(extend), advice.Or(p.Advice))
 	p.DelayStart = d.Snapshot.Finished.Add(-d.Alerts[p.Alert].After)
-	// Without a maintenance, one missing voter of five is only information.
+	// An overdue maintenance always alerts, even for a problem that is usually informational, such as one missing voter
+	// of five.
 	p.Severity = cluster.SeverityWarning
 	p.Excuse = cluster.Decision{}
 	(*alertstate.Finding)(p).CompleteConditions(d.Alerts)

@@ -69,12 +69,13 @@ func (i *impacts) findShares(f brokerFault) brokerShares {
 	return found
 }
 
-// addOutage records an outage, and blames it on the brokers whose replicas it lacks. It has begun with the last of them.
+// addOutage records an outage, and blames it on the brokers whose replicas it lacks. The outage starts when the last of
+// these brokers failed.
 func (i *impacts) addOutage(o Outage, p *cluster.Partition, lacking []int32, isAccepted bool) {
 	blamed := make([]*cluster.Names, 0, 8)
 	for _, id := range lacking {
 		cause, fault := i.faultOf(p, id)
-		// A new replica is the repair, and not a cause.
+		// A replica that a reassignment is adding has not caused the outage.
 		if fault == "" && slices.Contains(p.Adding, id) {
 			continue
 		}

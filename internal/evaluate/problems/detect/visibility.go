@@ -7,7 +7,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
-// NeedsNothing is for what evenkeel knows without the cluster, such as a past event.
+// NeedsNothing is the Sees function for problems that need no data from the cluster, such as a past event.
 func NeedsNothing(*Detector, *cluster.Problem) bool { return true }
 
 // SeesRegistry is for problems that need the registrations of the brokers.
@@ -53,8 +53,9 @@ func (d *Detector) SeesAnyBroker(*cluster.Problem) bool {
 	return slices.ContainsFunc(d.Snapshot.Brokers, func(b cluster.Broker) bool { return b.Probe.Answered() })
 }
 
-// IsKafkasFault reports whether clients get the same error. Polls leave such errors out while they are new. Shards
-// without alerts on the cluster report them as their own.
+// IsKafkasFault reports whether clients would get the same error, so that it is the broker's problem and not
+// evenkeel's. Polls omit such errors while they are new. It is false on shards without cluster alerts, which report
+// these errors as read failures.
 func (d *Detector) IsKafkasFault(source cluster.Source, err error) bool {
 	isForClients := source == cluster.SourceGroups || source == cluster.SourceOffsets
 	// Clients do not ask a broker that only lists a group.

@@ -127,8 +127,8 @@ var sharedFailureReasons = map[cluster.BrokerStatus]string{
 	cluster.BrokerUnresolvable: "evenkeel cannot resolve the host names of %s",
 }
 
-// SilentTargets is Failure for several targets. The reason calls them all, and the advice calls them each.
-// It does not say which target fails in which way, because that can change with every poll.
+// SilentTargets is Failure for several targets. The reason refers to them with the words in all, and the advice with
+// the words in each. It does not say which target fails in which way, because that can change with every poll.
 func SilentTargets(p *detect.Finding, all, each string, faults []cluster.Fault) {
 	first := faults[0]
 	Failure(p, each, first.Reason, first.Err)

@@ -63,7 +63,7 @@ func PutZooKeeperFirst(d *detect.Detector, p *detect.Finding, isAffected func(br
 }
 
 // FullDisks puts freeing space first if one of the brokers has stopped responding with a nearly full disk. Such a
-// broker reports no disks, but their problems last until it does.
+// broker no longer reports its disks, so this uses the disk problems that are still open from earlier polls.
 func FullDisks(d *detect.Detector, p *detect.Finding, brokers ...cluster.Broker) {
 	var disks []string
 	for _, old := range d.Before.Problems() {

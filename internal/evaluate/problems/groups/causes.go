@@ -103,7 +103,8 @@ func (c cause) after(reason string, ids ...cluster.ClaimID) cause {
 	return c
 }
 
-// verdictCause returns the known verdict of a group with some advice. An earlier verdict claims nothing about now.
+// verdictCause returns the known verdict of a group with some advice. If the current status is unknown, the verdict may
+// be outdated, so the cause makes no claims.
 func verdictCause(g *cluster.Group, a advice.Advice) cause {
 	c := cause{reason: knownVerdict(g).Reason, steadyReason: steadyVerdictReason(g), advice: a}
 	status := g.Verdict.Status
@@ -217,12 +218,14 @@ func mayHaveStopped(status cluster.GroupStatus) bool {
 	return status == cluster.StatusStopped || status == cluster.StatusUnknown
 }
 
-// commitsWithoutMembers reports whether the last commit of a group is too late to be that of a member that left.
+// commitsWithoutMembers reports whether a group has committed so long after its last member left that the commit cannot
+// have come from a member.
 func commitsWithoutMembers(g *cluster.Group) bool {
 	return g.CommitsChanged.Sub(g.MembersSeen) > 2*time.Minute
 }
 
-// knownVerdict returns the verdict of a group. While that says nothing about why it is late, the last cause counts.
+// knownVerdict returns the verdict of a group. While the status is ok or unknown, it returns the last known cause of
+// the lag instead, if there is one.
 func knownVerdict(g *cluster.Group) cluster.GroupVerdict {
 	switch status := g.Verdict.Status; {
 	case status != cluster.StatusUnknown && status != cluster.StatusOK:

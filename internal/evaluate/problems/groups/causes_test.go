@@ -91,7 +91,8 @@ func TestObjectiveAdvice(t *testing.T) {
 
 func TestGroupStuckSince(t *testing.T) {
 	for name, c := range map[string]struct {
-		commitsChanged, lagTime time.Duration // before now
+		// Both durations count back from now.
+		commitsChanged, lagTime time.Duration
 		want                    time.Duration
 	}{
 		"it was idle before":   {time.Hour, time.Minute, time.Minute},

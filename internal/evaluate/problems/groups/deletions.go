@@ -19,7 +19,8 @@ func checkDeletions(d *detect.Detector) {
 	}
 	var waiting, inUse cluster.Names
 	since := d.Snapshot.Finished
-	replicas := map[int32]bool{} // brokers with replicas of these topics
+	// replicas contains the brokers that have replicas of these topics.
+	replicas := map[int32]bool{}
 	for i := range d.Metadata.Topics {
 		t := &d.Metadata.Topics[i]
 		if t.DeletionRequested.IsZero() || d.Snapshot.Finished.Sub(t.DeletionRequested) < stuckDeletion {

@@ -105,7 +105,8 @@ func hasMovedOn(g *cluster.Group, since, now time.Time) bool {
 	return g.CommitsChanged.After(since) && g.Waited.Known() && g.Waited.Duration() < now.Sub(since)/2
 }
 
-// briefGroupProblem is information, because the group may also belong to a new application that has failed.
+// briefGroupProblem returns the problem of a group that was only used briefly. It is informational, because the group
+// may also belong to a new application that has failed.
 func briefGroupProblem(g *cluster.Group) cluster.Problem {
 	return cluster.Problem{
 		Key: cluster.GroupKey(g.Name), State: stateUnused, Severity: cluster.SeverityInfo,
@@ -115,7 +116,8 @@ func briefGroupProblem(g *cluster.Group) cluster.Problem {
 	}
 }
 
-// uncommittedProblem is information, because the application may store its offsets elsewhere.
+// uncommittedProblem returns the problem of a group that has never committed in some of its topics. It is
+// informational, because the application may store its offsets elsewhere.
 func uncommittedProblem(g *cluster.Group) cluster.Problem {
 	return cluster.Problem{
 		Key: cluster.GroupKey(g.Name), State: stateUncommitted, Severity: cluster.SeverityInfo,
@@ -139,8 +141,8 @@ func expiredGroupProblem(g *cluster.ExpiredGroup) detect.Finding {
 	}}
 }
 
-// groupProblem returns the most important problem of a group. What stops or stalls is information until the
-// group is late.
+// groupProblem returns the most important problem of a group. A stopped or stalled group is only informational until it
+// misses its lag objective.
 func groupProblem(d *detect.Detector, g *cluster.Group) (p detect.Finding, found bool) {
 	s := d.Snapshot
 	name := cluster.Printable(g.Name)
@@ -250,7 +252,8 @@ func countLost(g *cluster.Group) (n int) {
 	for _, lost := range g.Lost {
 		n += lost
 	}
-	return max(n, 1) // the counters start with the process
+	// The counters are reset when evenkeel restarts, but at least one message was lost.
+	return max(n, 1)
 }
 
 // stuckSince returns when a group without progress committed its last message; zero if that was
@@ -259,7 +262,8 @@ func stuckSince(g *cluster.Group, now time.Time) time.Time {
 	if g.CommitsChanged.IsZero() || !g.LagTime.Known() || g.IsLagTimePartial {
 		return time.Time{}
 	}
-	oldest := now.Add(-g.LagTime.Duration()) // the message that waits for the longest time
+	// oldest is when the oldest unread message was written.
+	oldest := now.Add(-g.LagTime.Duration())
 	if oldest.After(g.CommitsChanged) {
 		return oldest
 	}

@@ -18,7 +18,8 @@ func SuggestedMaxLag(g *cluster.Group) time.Duration {
 	return fittingObjective(wait)
 }
 
-// IsLagChanging reports whether a group is consuming, and its lag is not known to be constant. No objective fits it then.
+// IsLagChanging reports whether a group is consuming, and its lag is not known to be constant. evenkeel cannot suggest
+// an objective for such a group.
 func IsLagChanging(g *cluster.Group) bool {
 	return cluster.IsReading(knownVerdict(g).Status) && !g.HasConstantAge
 }

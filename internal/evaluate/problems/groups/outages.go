@@ -73,7 +73,7 @@ func reason(o detect.Outage) string {
 
 // alertingCause returns a problem that alerts for an outage, or nil.
 func alertingCause(d *detect.Detector, o detect.Outage) *detect.Finding {
-	// Only the first shard exports that alert, and it may still reach the brokers.
+	// Only the first shard exports KafkaNoController. It may still reach the brokers, so the alert may not be firing.
 	if d.OnlyGroups && o.Alert == alert.NoController {
 		return nil
 	}

@@ -11,7 +11,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 )
 
-// lostTopics returns the first topics in which a group has lost messages. After a restart of evenkeel, it may be any.
+// lostTopics returns the first topics in which a group has lost messages. The counts are reset when evenkeel restarts,
+// so the result is then empty unless the group has only one topic.
 func lostTopics(g *cluster.Group) []string {
 	topics := slices.DeleteFunc(slices.Sorted(maps.Keys(g.Lost)), func(topic string) bool { return g.Lost[topic] == 0 })
 	if len(topics) == 0 && len(g.Topics) == 1 {

@@ -14,8 +14,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/explain"
 )
 
-// checkImbalance adds that an election would restore preferred leaders. If the preferred leader
-// is not available, its broker is the problem.
+// checkImbalance reports partitions that an election would return to their preferred leaders. It omits those whose
+// preferred leader is unavailable, because that broker has a problem of its own.
 func checkImbalance(d *detect.Detector) {
 	imbalanced := d.Snapshot.History.Imbalanced
 	if imbalanced == 0 || !d.PartitionsKnown() {
@@ -94,8 +94,8 @@ func electionStuck(d *detect.Detector) bool {
 	return controller.Exists && s.ElectionPending && !s.ElectionRequested.IsZero() && s.Finished.Sub(s.ElectionRequested) > stuckElection
 }
 
-// checkStuckElection adds an election in ZooKeeper that the controller does not process. Up to Kafka 2.1,
-// one that names a missing partition blocks it. Another controller removes it.
+// checkStuckElection adds an election in ZooKeeper that the controller does not process. Up to Kafka 2.1, an election
+// that names a missing partition stays there until another broker becomes the controller.
 func checkStuckElection(d *detect.Detector) {
 	if !electionStuck(d) {
 		return

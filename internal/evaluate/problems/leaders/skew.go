@@ -11,7 +11,8 @@ import (
 
 // The notes in this file have no broker as their subject, because that would keep it from being elected.
 
-// A broker is out of line if its preferred leaders are this multiple of the average, and differ by enough to matter.
+// Skew is reported if a broker is the preferred leader of at least maxSkew times the average number of partitions, and
+// of at least minSkewExcess more than the average.
 const (
 	maxSkew       = 1.5
 	minSkewExcess = 10

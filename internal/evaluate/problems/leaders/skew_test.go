@@ -74,7 +74,8 @@ func TestSkew(t *testing.T) {
 	}{
 		{[]int{10, 10, 10}, 1, false},
 		{[]int{130, 180, 20}, 180.0 / 110, true},
-		{[]int{3, 0, 0}, 2, false}, // too few partitions to matter; broker 2 has no replicas
+		// There are too few partitions to matter, and broker 2 has no replicas.
+		{[]int{3, 0, 0}, 2, false},
 	} {
 		s := clustertest.NewSnapshot(0, assigned(c.leaders...), clustertest.Brokers("up up up")...)
 		if _, skew, known := s.Summary.PreferredLeaderSkew(); !known || skew != c.skew {

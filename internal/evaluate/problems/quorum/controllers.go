@@ -24,7 +24,8 @@ const (
 func checkController(d *detect.Detector) {
 	err := d.Snapshot.Outcomes[cluster.SourceRegistry].Err
 	switch c, ok := d.Snapshot.Controller.Get(); {
-	case !ok && errors.Is(err, cluster.ErrNoController): // perhaps evenkeel's request failed, not the controller
+	// It may be evenkeel's request that has failed, and not the controller.
+	case !ok && errors.Is(err, cluster.ErrNoController):
 		d.Add(cluster.Problem{
 			Alert: alert.StatusUnknown.Name, Visibility: true,
 			Text:    "evenkeel cannot confirm that a controller is active",
@@ -60,7 +61,7 @@ func checkController(d *detect.Detector) {
 	}
 }
 
-// neededVoters returns who has to be running for a quorum, with a verb.
+// neededVoters names the controllers that a quorum needs, with the matching verb, such as "controller 1 is".
 func neededVoters(d *detect.Detector) string {
 	switch voters := d.Snapshot.LastVoters; len(voters) {
 	case 1:
@@ -128,12 +129,13 @@ func checkControllerEpoch(d *detect.Detector) {
 		Run(cluster.Tools(s).ZooKeeper("delete", "/controller")))
 }
 
-// seesController accepts a denial, which is the only answer that some users ever get from a controller.
+// seesController reports whether the controller could be checked. A permission error counts too, because some users
+// never get any other response.
 func seesController(d *detect.Detector, _ *cluster.Problem) bool {
 	return d.Snapshot.Controller.OK() || d.IsRegistryDenied()
 }
 
-// checkOutdatedMetadata adds that a broker does not learn what the controller decides.
+// checkOutdatedMetadata reports a broker that is not receiving metadata updates from the controller.
 func checkOutdatedMetadata(d *detect.Detector) {
 	s := d.Snapshot
 	if s.OutdatedBroker == nil {
@@ -225,8 +227,8 @@ func checkQuorum(d *detect.Detector) {
 	d.AddFinding(p)
 }
 
-// checkLateVoters counts the time before a controller is considered down, which may be most of each of many short
-// outages. A broker with an alert counts for itself.
+// checkLateVoters records controllers that are late but not yet considered down, so that many short outages add up to a
+// recurring problem. It skips controllers that already have an alert as a broker.
 func checkLateVoters(d *detect.Detector, q *cluster.Quorum) {
 	hasAlert := func(voter cluster.QuorumReplica) bool { return hasBrokerAlert(d, voter) }
 	late := slices.DeleteFunc(cluster.LateVoters(q), hasAlert)
@@ -272,7 +274,8 @@ func hasLostQuorum(d *detect.Detector) bool {
 	return p != nil && old != nil && slices.Contains(p.Conditions, alert.NoController.Name) && d.Snapshot.Finished.Sub(old.Since) >= detect.FailoverPeriod
 }
 
-// withoutQuorumRisk removes the warning of a loss that has happened. Problems that cannot be checked would keep it.
+// withoutQuorumRisk removes the warning that the quorum is at risk once the quorum has been lost. Problems that can no
+// longer be checked would otherwise keep that warning.
 func withoutQuorumRisk(d *detect.Detector, all []cluster.Problem) []cluster.Problem {
 	if !hasLostQuorum(d) {
 		return all
@@ -286,7 +289,8 @@ func withoutQuorumRisk(d *detect.Detector, all []cluster.Problem) []cluster.Prob
 
 func isQuorumRisk(e cluster.Effect) bool { return e.Text == noSpareController }
 
-// seesQuorum also ends a risk to the quorum once that is lost, unless its alert has fired.
+// seesQuorum reports whether the quorum could be read, or the cluster has none. It is also true once the quorum is
+// lost, so that KafkaNoController replaces a KafkaQuorumAtRisk that has not fired yet.
 func seesQuorum(d *detect.Detector, p *cluster.Problem) bool {
 	hasFired := d.Before.IsFiring(alertstate.AlertKey{Name: alert.QuorumAtRisk.Name})
 	if !hasFired && hasLostQuorum(d) && d.MayReplace(alert.NoController.Name, &detect.Finding{Problem: *p}) {

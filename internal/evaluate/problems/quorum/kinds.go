@@ -145,7 +145,8 @@ func missingVoters(d *detect.Detector, _ *cluster.Problem) (all []alertstate.Obs
 	return all
 }
 
-// missingServers returns no server for a loss of the quorum, which no restart should cause.
+// missingServers returns the failed ZooKeeper servers as culprits while the quorum is at risk. It returns none if the
+// quorum is lost, because no planned restart may excuse that.
 func missingServers(d *detect.Detector, p *cluster.Problem) (all []alertstate.Observation) {
 	if p.Alert != alert.ZooKeeperQuorumAtRisk.Name || d.Snapshot.Ensemble == nil {
 		return nil

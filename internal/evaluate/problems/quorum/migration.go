@@ -27,7 +27,8 @@ func checkMigration(d *detect.Detector) {
 			advice.Warn("keep ZooKeeper mode", "Do not switch a broker to KRaft mode or stop ZooKeeper. The metadata has not been migrated."),
 		),
 	}}
-	// A command cannot wait, but a broker has been in its mode at least since it registered.
+	// A command polls only once, so it uses the registration times: a broker has been in migration mode at least that
+	// long.
 	isRecent := func(registered time.Time) bool { return s.Finished.Sub(registered) < p.Tolerated }
 	if s.IsSinglePoll && slices.ContainsFunc(slices.Collect(maps.Values(s.History.RegisteredSince)), isRecent) {
 		p.Severity = cluster.SeverityInfo

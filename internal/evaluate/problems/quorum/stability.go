@@ -11,7 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/explain"
 )
 
-// slowPeriod is how long requests wait in a ZooKeeper server until it is slow.
+// slowPeriod is how long a ZooKeeper server's request queue must stay long before the server counts as slow.
 const slowPeriod = 2 * time.Minute
 
 func checkSlowServers(d *detect.Detector) {

@@ -244,7 +244,7 @@ type failedServer struct {
 	explain.Explanation
 	name string
 	err  error
-	// isDown and lacksQuorum come before the advice, because all such servers share one step.
+	// All servers with isDown share one step, and so do all with lacksQuorum. These steps come before the other advice.
 	isDown      bool
 	lacksQuorum bool
 }

@@ -13,7 +13,8 @@ import (
 )
 
 const (
-	// maxCatchUp is how long after it was last in sync a broker must be expected to finish its copy.
+	// maxCatchUp limits how long a broker that is catching up is excused. It must be expected to finish within this
+	// time of when it was last in sync.
 	maxCatchUp = 6 * time.Hour
 	// maxEstimate keeps the estimate for a nearly stalled copy from overflowing.
 	maxEstimate = 365 * 24 * time.Hour

@@ -47,7 +47,8 @@ func laggingBrokers(d *detect.Detector, p *cluster.Problem) []alertstate.Observa
 	}
 	var ids []int32
 	for link := range s.Summary.LaggingLinks {
-		// Whoever has caused it, a partition cannot depend on a follower that keeps dropping out.
+		// Objections always name the follower. A partition cannot depend on a follower that keeps dropping out of the
+		// ISR, even if the leader is to blame.
 		if d.IsBuiltIn {
 			ids = append(ids, link.Follower)
 		} else {

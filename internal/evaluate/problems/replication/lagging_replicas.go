@@ -31,7 +31,7 @@ func checkLaggingReplicas(d *detect.Detector) {
 	}
 	suspects := replication.FindSuspects(d.Snapshot)
 	p.Brokers = slices.Concat(suspects.Leaders, suspects.Deserted)
-	// evenkeel may have missed a restart, but replicas that are catching up need no longer than this.
+	// evenkeel may have missed a restart, but that only explains lag that is younger than CatchUpPeriod.
 	isNew := p.Since.IsZero() || d.Snapshot.Finished.Sub(p.Since) < cluster.CatchUpPeriod
 	// It also misses the restarts during a time in which it cannot read the partitions.
 	wasUnreadable := d.Snapshot.Finished.Sub(d.LastUnreadable) < cluster.CatchUpPeriod
@@ -185,7 +185,8 @@ func checkListener(leaders []int32) advice.Advice {
 		"and look for firewall, DNS, MTU or TLS problems.", cluster.BrokerNames(leaders).Brokers())
 }
 
-// blameLeaders names the followers too, because each of them may have a fault of its own.
+// blameLeaders reports leaders that have lost their followers. It names the followers too, because each of them may
+// have a fault of its own.
 func blameLeaders(d *detect.Detector, p *detect.Finding, leaders []int32) {
 	p.Text = d.Snapshot.Broker(leaders[0]).Name() + " has lost its followers"
 	if len(leaders) > 1 {
@@ -212,7 +213,8 @@ func mentionElection(d *detect.Detector, p *detect.Finding) {
 	}
 }
 
-// reassignmentReason calls replicas new only in Kafka 2.4 and later. Earlier releases do not record which ones are.
+// reassignmentReason explains why a reassignment keeps a partition below its minimum ISR. It only speaks of new
+// replicas in Kafka 2.4 and later, because earlier releases do not record which replicas are new.
 func reassignmentReason(d *detect.Detector, t *cluster.Topic, p *cluster.Partition) (string, cluster.Claim) {
 	waiting := slices.DeleteFunc(slices.Clone(p.Adding), p.InISR)
 	if !d.Snapshot.IsOlderThan("2.4") {

@@ -12,7 +12,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 )
 
-// checkOffline adds the partitions without a leader whose cause is no broker.
+// checkOffline adds the partitions without a leader that no broker's problem explains.
 func checkOffline(d *detect.Detector) {
 	if d.Impacts.Of(cluster.KeyOffline).HasOffline() {
 		d.AddWithImpact(detect.Finding{Count: &d.Snapshot.Summary.Offline, Tolerated: detect.FailoverPeriod, Problem: cluster.Problem{

@@ -25,7 +25,7 @@ type essential struct {
 type denial struct {
 	// isLifted is true if evenkeel may read at least a part of the data.
 	isLifted bool
-	// missing is the ACL whose lack hides all of the data, and disables are the alerts that need it.
+	// missing is the ACL without which evenkeel sees none of the data. disables lists the alerts that need it.
 	missing  advice.ACL
 	disables detect.Alerts
 }
@@ -126,7 +126,8 @@ func topicDenial(d *detect.Detector) denial {
 	return denial{isLifted: isFullyRead(d, cluster.SourceOffsets)}
 }
 
-// hasNoLeaderToAsk reports whether an outage hides if evenkeel may read a topic.
+// hasNoLeaderToAsk reports whether none of a monitored topic's leaders responds. evenkeel then cannot tell whether it
+// is allowed to read the topic.
 func hasNoLeaderToAsk(d *detect.Detector, t cluster.Topic) bool {
 	return t.IsMonitored() && !slices.ContainsFunc(t.Partitions, func(p cluster.Partition) bool {
 		leader := d.Snapshot.Broker(p.Leader)

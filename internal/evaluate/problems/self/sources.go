@@ -15,7 +15,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
-// checkLocal adds that evenkeel itself failed to query servers. That is no fault of theirs.
+// checkLocal reports servers that evenkeel could not query because of a failure on its own side. The servers may be
+// fine.
 func checkLocal(d *detect.Detector) {
 	var unchecked cluster.Names
 	var cause error
@@ -93,7 +94,7 @@ func checkSkippedGroups(d *detect.Detector) {
 	}
 }
 
-// checkStatus is the backstop of all other checks: a status that stays unknown alerts, whatever the cause.
+// checkStatus alerts if the cluster's status stays unknown, whatever the cause. It catches what the other checks miss.
 func checkStatus(d *detect.Detector) {
 	if seesStatus(d, nil) {
 		return
@@ -134,7 +135,8 @@ func isOnlyDenied(d *detect.Detector, source cluster.Source) bool {
 	return errors.Is(d.Snapshot.Outcomes[source].Err, cluster.ErrRefused) && isDenied(d, source)
 }
 
-// seesSource reports whether a source was read, or all brokers answer that they are not ready. That is their problem.
+// seesSource reports whether a source was read, or all brokers answer that they are not ready. checkReady in package
+// brokers reports the latter.
 func seesSource(d *detect.Detector, p *cluster.Problem) bool {
 	source := cluster.Source(p.Key.Subject)
 	o := d.Snapshot.Outcomes[source]
@@ -208,7 +210,7 @@ func addSourceFailed(d *detect.Detector, source cluster.Source, err error) {
 }
 
 // addReadFailure adds a problem that failed requests have caused. A running instance waits to see whether they fail
-// again. A command cannot wait, so it only excuses brokers in maintenance.
+// again. A command polls only once, so it only excuses brokers in maintenance.
 func addReadFailure(d *detect.Detector, p detect.Finding, faults ...cluster.Fault) *detect.Finding {
 	isUnexpected := func(f cluster.Fault) bool { return isUnannounced(d, f) }
 	if !d.Snapshot.IsSinglePoll {
@@ -257,7 +259,8 @@ func checkFaults(d *detect.Detector) {
 	}
 }
 
-// seesFault is false for a denial while a coordinator is loading, because the denied group may have moved there.
+// seesFault reports whether a fault could be checked again. A permission error for a group cannot be checked while a
+// coordinator is loading, because the group may have moved there.
 func seesFault(d *detect.Detector, p *cluster.Problem) bool {
 	isDeniedGroup := p.Key.Subject == string(cluster.SourceGroups) && p.State == cluster.ReasonPermission
 	if isDeniedGroup && len(d.Snapshot.Outcomes[cluster.SourceGroups].Passing) > 0 {
@@ -269,8 +272,9 @@ func seesFault(d *detect.Detector, p *cluster.Problem) bool {
 	return seesSource(d, p)
 }
 
-// addFaults adds the targets that could not be read. A damaged znode hides only itself, so it is information. So is a
-// fault of a source without a collector; see checkStatus.
+// addFaults adds the targets that could not be read. A damaged znode is only informational, because all other data can
+// still be read. So is a fault in a source without a collector, because checkStatus alerts if it leaves the cluster's
+// status unknown.
 func addFaults(d *detect.Detector, source cluster.Source, faults []cluster.Fault) {
 	isDenied := len(faults) > 0 && isDenied(d, source)
 	for _, f := range faults {
