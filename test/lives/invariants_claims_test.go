@@ -65,7 +65,7 @@ var uncausedClaims = map[cluster.ClaimID]string{
 	cluster.ClaimAddressTaken:   "test/fieldcases/cases/only-broker-returns-with-new-id.yaml",
 	cluster.ClaimCopiesMetadata: "test/fieldcases/cases/node-copies-the-log-but-cannot-register.yaml",
 	// Simulated controllers keep their disks, and nobody changes their epoch.
-	cluster.ClaimNewDisk:    "internal/evaluate/problems/quorum/problems_test.go",
+	cluster.ClaimNewDisk:    "internal/evaluate/problems/quorum/quorum_test.go",
 	cluster.ClaimStaleEpoch: "internal/read/zookeeper/controller_epoch_test.go",
 	// Simulated consumers commit the right offset, and do not register in ZooKeeper.
 	cluster.ClaimOf(cluster.CommitsOneShort):   "internal/evaluate/analysis/lag/frameworks_test.go",

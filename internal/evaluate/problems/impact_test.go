@@ -1,7 +1,9 @@
 package problems_test
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -10,6 +12,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
+	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
 )
 
 // In each case, broker 3 has a fault, and the replica on broker 2 is out of sync too.
@@ -81,4 +84,97 @@ func TestImpactsFollowCircumstances(t *testing.T) {
 
 	clustertest.Equal(t, "two brokers are one problem", update([]int32{1, 2}, nil)[0].Key, cluster.KeyBrokersDown)
 	clustertest.Equal(t, "broker 1 has both partitions", update([]int32{1, 2}, alert.ManyBrokersDown)[0].Size, 2)
+}
+
+// effectsOf returns the effects of a problem as "offline, under-replicated".
+func effectsOf(s *cluster.Snapshot, key string) string {
+	cause := cluster.ProblemKey{Kind: cluster.ProblemKind(key)}
+	if i := slices.IndexFunc(s.Problems, func(p cluster.Problem) bool { return p.Key.String() == key }); i >= 0 {
+		cause = s.Problems[i].Key
+	}
+	i := problemstest.DetectorOf(s).Impacts.Of(cause)
+	var found []string
+	for _, e := range []struct {
+		name string
+		n    int
+	}{
+		{"offline", i.Offline.Count}, {"under min ISR", i.UnderMinISR.Count}, {"unreachable", i.Unreachable.Count},
+		{"groups", i.Groups.Count}, {"under-replicated", i.UnderReplicated.Count},
+	} {
+		if e.n > 0 {
+			found = append(found, fmt.Sprintf("%s %d", e.name, e.n))
+		}
+	}
+	return strings.Join(found, ", ")
+}
+
+// Every effect belongs to its cause and is not a problem of its own.
+func TestEffectsBelongToCauses(t *testing.T) {
+	hung := clustertest.Alive(0)
+	hung.Probe = cluster.Probe{Status: cluster.BrokerTimeout}
+	failedDisk := clustertest.Part(0, []int32{0, 1}, 1, []int32{1})
+	failedDisk.Offline = []int32{0}
+	other := clustertest.Part(1, []int32{0, 1}, 0, []int32{0, 1})
+	withDirs := func(topics ...cluster.Topic) *cluster.TopicMetadata {
+		m := clustertest.Metadata(topics...)
+		m.OfflineReplicasKnown = true
+		return m
+	}
+	for _, c := range []struct {
+		name     string
+		metadata *cluster.TopicMetadata
+		brokers  []cluster.Broker
+		// effects contains the effects of each problem, the most important first.
+		effects  map[string]string
+		problems string
+		verdict  cluster.Verdict
+	}{
+		{"one broker down", clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 1, []int32{1})), clustertest.Brokers("down up"),
+			map[string]string{"broker 0": "under-replicated 1"}, "broker 0", cluster.Warning},
+		{"the only replica", clustertest.Partitions(clustertest.Part(0, []int32{0}, cluster.NoLeader, []int32{0})), clustertest.Brokers("down up"),
+			map[string]string{"broker 0": "offline 1, groups 1"}, "broker 0", cluster.Critical},
+		{"below the minimum ISR", clustertest.Metadata(clustertest.WithMinISR(clustertest.Topic("t", clustertest.Part(0, []int32{0, 1}, 1, []int32{1})), 2)), clustertest.Brokers("fenced up"),
+			map[string]string{"broker 0": "under min ISR 1, groups 1"}, "broker 0", cluster.Critical},
+		{"only the last broker of the ISR helps", clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, cluster.NoLeader, []int32{1})), clustertest.Brokers("down down up"),
+			map[string]string{cluster.KeyBrokersDown.String(): "offline 1, groups 1", "broker 1": "offline 1", "broker 0": ""}, "brokers down, broker 1, broker 0", cluster.Critical},
+		{"only a broker of the ELR helps", clustertest.Partitions(clustertest.WithELR(clustertest.Part(0, []int32{0, 1, 2}, cluster.NoLeader, nil), 1)), clustertest.Brokers("down down up"),
+			map[string]string{cluster.KeyBrokersDown.String(): "offline 1, groups 1", "broker 1": "offline 1", "broker 0": ""}, "brokers down, broker 1, broker 0", cluster.Critical},
+		{"a frozen broker", clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 0, []int32{0, 1})), []cluster.Broker{hung, clustertest.Alive(1)},
+			map[string]string{"broker 0": "unreachable 1"}, "broker 0", cluster.Warning},
+		{"a failed disk", withDirs(clustertest.Topic("t", failedDisk, other)), clustertest.Brokers("up up"),
+			map[string]string{"log directory 0": "under-replicated 1"}, "log directory 0", cluster.Warning},
+		{"a lagging replica", clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 0, []int32{0})), clustertest.Brokers("up up"),
+			map[string]string{cluster.KeyReplicasLag.String(): "under-replicated 1"}, cluster.KeyReplicasLag.String(), cluster.Healthy},
+		{"lagging below the minimum ISR", clustertest.Metadata(clustertest.WithMinISR(clustertest.Topic("t", clustertest.Part(0, []int32{0, 1}, 0, []int32{0})), 2)), clustertest.Brokers("up up"),
+			map[string]string{cluster.KeyReplicasLag.String(): "under min ISR 1, groups 1"}, cluster.KeyReplicasLag.String(), cluster.Critical},
+		{"no reason is known", clustertest.Partitions(clustertest.Part(0, []int32{0}, cluster.NoLeader, []int32{0})), []cluster.Broker{clustertest.Alive(0)},
+			map[string]string{cluster.KeyOffline.String(): "offline 1, groups 1"}, cluster.KeyOffline.String(), cluster.Critical},
+		{"decommissioned", clustertest.Partitions(clustertest.Part(0, []int32{1}, 1, []int32{1})), clustertest.Brokers("down up"), nil, "", cluster.Healthy},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s := clustertest.NewSnapshot(0, c.metadata, c.brokers...)
+			waiting := cluster.Group{Name: "g", Members: 1, Topics: []cluster.GroupOffsets{{Topic: "t", Commits: []cluster.Commit{{}}}}}
+			s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{waiting}})
+			clustertest.Equal(t, "problems", clustertest.Keys(problemstest.Problems(s)), c.problems)
+			clustertest.Equal(t, "verdict", s.Verdict(), c.verdict)
+			for key, want := range c.effects {
+				clustertest.Equal(t, "effects of "+key, effectsOf(s, key), want)
+			}
+			for _, p := range s.Problems {
+				if p.Text == "" || p.Action == "" || p.Alert == "" {
+					t.Errorf("incomplete problem %+v", p)
+				}
+			}
+		})
+	}
+}
+
+func TestEffectNames(t *testing.T) {
+	var n cluster.Names
+	for i := range 5 {
+		n.Add(fmt.Sprint("t-", i))
+	}
+	e := n.Effect("%d offline", n.Count)
+	clustertest.Equal(t, "effect", e.String(), "5 offline (t-0, t-1, t-2 and 2 more)")
+	clustertest.Equal(t, "effect without names", cluster.Effect{Text: "x"}.String(), "x")
 }

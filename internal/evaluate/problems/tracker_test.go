@@ -1,11 +1,8 @@
 package problems_test
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -155,99 +152,6 @@ func TestProblemsUnobserved(t *testing.T) {
 	}
 }
 
-// effectsOf returns the effects of a problem as "offline, under-replicated".
-func effectsOf(s *cluster.Snapshot, key string) string {
-	cause := cluster.ProblemKey{Kind: cluster.ProblemKind(key)}
-	if i := slices.IndexFunc(s.Problems, func(p cluster.Problem) bool { return p.Key.String() == key }); i >= 0 {
-		cause = s.Problems[i].Key
-	}
-	i := problemstest.DetectorOf(s).Impacts.Of(cause)
-	var found []string
-	for _, e := range []struct {
-		name string
-		n    int
-	}{
-		{"offline", i.Offline.Count}, {"under min ISR", i.UnderMinISR.Count}, {"unreachable", i.Unreachable.Count},
-		{"groups", i.Groups.Count}, {"under-replicated", i.UnderReplicated.Count},
-	} {
-		if e.n > 0 {
-			found = append(found, fmt.Sprintf("%s %d", e.name, e.n))
-		}
-	}
-	return strings.Join(found, ", ")
-}
-
-// Every effect belongs to its cause and is not a problem of its own.
-func TestEffectsBelongToCauses(t *testing.T) {
-	hung := clustertest.Alive(0)
-	hung.Probe = cluster.Probe{Status: cluster.BrokerTimeout}
-	failedDisk := clustertest.Part(0, []int32{0, 1}, 1, []int32{1})
-	failedDisk.Offline = []int32{0}
-	other := clustertest.Part(1, []int32{0, 1}, 0, []int32{0, 1})
-	withDirs := func(topics ...cluster.Topic) *cluster.TopicMetadata {
-		m := clustertest.Metadata(topics...)
-		m.OfflineReplicasKnown = true
-		return m
-	}
-	for _, c := range []struct {
-		name     string
-		metadata *cluster.TopicMetadata
-		brokers  []cluster.Broker
-		// effects contains the effects of each problem, the most important first.
-		effects  map[string]string
-		problems string
-		verdict  cluster.Verdict
-	}{
-		{"one broker down", clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 1, []int32{1})), clustertest.Brokers("down up"),
-			map[string]string{"broker 0": "under-replicated 1"}, "broker 0", cluster.Warning},
-		{"the only replica", clustertest.Partitions(clustertest.Part(0, []int32{0}, cluster.NoLeader, []int32{0})), clustertest.Brokers("down up"),
-			map[string]string{"broker 0": "offline 1, groups 1"}, "broker 0", cluster.Critical},
-		{"below the minimum ISR", clustertest.Metadata(clustertest.WithMinISR(clustertest.Topic("t", clustertest.Part(0, []int32{0, 1}, 1, []int32{1})), 2)), clustertest.Brokers("fenced up"),
-			map[string]string{"broker 0": "under min ISR 1, groups 1"}, "broker 0", cluster.Critical},
-		{"only the last broker of the ISR helps", clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, cluster.NoLeader, []int32{1})), clustertest.Brokers("down down up"),
-			map[string]string{cluster.KeyBrokersDown.String(): "offline 1, groups 1", "broker 1": "offline 1", "broker 0": ""}, "brokers down, broker 1, broker 0", cluster.Critical},
-		{"only a broker of the ELR helps", clustertest.Partitions(clustertest.WithELR(clustertest.Part(0, []int32{0, 1, 2}, cluster.NoLeader, nil), 1)), clustertest.Brokers("down down up"),
-			map[string]string{cluster.KeyBrokersDown.String(): "offline 1, groups 1", "broker 1": "offline 1", "broker 0": ""}, "brokers down, broker 1, broker 0", cluster.Critical},
-		{"a frozen broker", clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 0, []int32{0, 1})), []cluster.Broker{hung, clustertest.Alive(1)},
-			map[string]string{"broker 0": "unreachable 1"}, "broker 0", cluster.Warning},
-		{"a failed disk", withDirs(clustertest.Topic("t", failedDisk, other)), clustertest.Brokers("up up"),
-			map[string]string{"log directory 0": "under-replicated 1"}, "log directory 0", cluster.Warning},
-		{"a lagging replica", clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 0, []int32{0})), clustertest.Brokers("up up"),
-			map[string]string{cluster.KeyReplicasLag.String(): "under-replicated 1"}, cluster.KeyReplicasLag.String(), cluster.Healthy},
-		{"lagging below the minimum ISR", clustertest.Metadata(clustertest.WithMinISR(clustertest.Topic("t", clustertest.Part(0, []int32{0, 1}, 0, []int32{0})), 2)), clustertest.Brokers("up up"),
-			map[string]string{cluster.KeyReplicasLag.String(): "under min ISR 1, groups 1"}, cluster.KeyReplicasLag.String(), cluster.Critical},
-		{"no reason is known", clustertest.Partitions(clustertest.Part(0, []int32{0}, cluster.NoLeader, []int32{0})), []cluster.Broker{clustertest.Alive(0)},
-			map[string]string{cluster.KeyOffline.String(): "offline 1, groups 1"}, cluster.KeyOffline.String(), cluster.Critical},
-		{"decommissioned", clustertest.Partitions(clustertest.Part(0, []int32{1}, 1, []int32{1})), clustertest.Brokers("down up"), nil, "", cluster.Healthy},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			s := clustertest.NewSnapshot(0, c.metadata, c.brokers...)
-			waiting := cluster.Group{Name: "g", Members: 1, Topics: []cluster.GroupOffsets{{Topic: "t", Commits: []cluster.Commit{{}}}}}
-			s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{waiting}})
-			clustertest.Equal(t, "problems", clustertest.Keys(problemstest.Problems(s)), c.problems)
-			clustertest.Equal(t, "verdict", s.Verdict(), c.verdict)
-			for key, want := range c.effects {
-				clustertest.Equal(t, "effects of "+key, effectsOf(s, key), want)
-			}
-			for _, p := range s.Problems {
-				if p.Text == "" || p.Action == "" || p.Alert == "" {
-					t.Errorf("incomplete problem %+v", p)
-				}
-			}
-		})
-	}
-}
-
-func TestEffectNames(t *testing.T) {
-	var n cluster.Names
-	for i := range 5 {
-		n.Add(fmt.Sprint("t-", i))
-	}
-	e := n.Effect("%d offline", n.Count)
-	clustertest.Equal(t, "effect", e.String(), "5 offline (t-0, t-1, t-2 and 2 more)")
-	clustertest.Equal(t, "effect without names", cluster.Effect{Text: "x"}.String(), "x")
-}
-
 // Only a series of polls shows these problems.
 func TestProblemsOfUnstableCluster(t *testing.T) {
 	type changes struct {
@@ -334,76 +238,6 @@ func TestVerdictUnobservedProblem(t *testing.T) {
 	s.Problems, _, resolved = ps.Update(s)
 	clustertest.Equal(t, "resolved when unreadable", clustertest.Keys(resolved), "")
 	clustertest.Equal(t, "verdict when unreadable", s.Verdict(), cluster.Unknown)
-}
-
-// restore returns problems that were saved at the time of a snapshot and restored later.
-func restore(t *testing.T, s *cluster.Snapshot, later time.Duration) *problems.Tracker {
-	t.Helper()
-	data, err := json.Marshal(alertstate.Saved{At: s.Finished, Problems: s.Problems})
-	if err != nil {
-		t.Fatal(err)
-	}
-	var saved alertstate.Saved
-	if err := json.Unmarshal(data, &saved); err != nil {
-		t.Fatal(err)
-	}
-	ps := &problems.Tracker{}
-	ps.Restore(saved, s.Finished.Add(later))
-	return ps
-}
-
-func TestRestoredProblems(t *testing.T) {
-	healthy := clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 0, []int32{0, 1}))
-	failedOver := clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 1, []int32{1}))
-	failed := func(at time.Duration) *cluster.Snapshot {
-		return clustertest.NewSnapshot(at, failedOver, clustertest.Brokers("down up")...)
-	}
-
-	ps := &problems.Tracker{}
-	ps.Update(clustertest.NewSnapshot(0, healthy, clustertest.Brokers("up up")...))
-	s := failed(time.Minute)
-	s.Problems, _, _ = ps.Update(s)
-	clustertest.Equal(t, "the start is certain", s.Problems[0].OrEarlier, false)
-
-	current, started, _ := restore(t, s, time.Minute).Update(failed(2 * time.Minute))
-	clustertest.Equal(t, "since", current[0].Since, clustertest.T0.Add(time.Minute))
-	clustertest.Equal(t, "the start is certain after a restart", current[0].OrEarlier, false)
-	clustertest.Equal(t, "reported after a restart", clustertest.Keys(started), "broker 0")
-
-	_, _, resolved := restore(
-		t,
-		s,
-		time.Minute,
-	).Update(clustertest.NewSnapshot(2*time.Minute, healthy, clustertest.Brokers("up up")...))
-	clustertest.Equal(t, "resolved meanwhile", clustertest.Keys(resolved), "broker 0")
-
-	for name, ps := range map[string]*problems.Tracker{
-		"old record":           restore(t, s, cluster.MaxSavedAge+time.Second),
-		"record of the future": restore(t, s, -time.Second),
-		"no record":            {},
-	} {
-		current, _, _ := ps.Update(failed(time.Hour))
-		clustertest.Equal(t, name+": since", current[0].Since, clustertest.T0.Add(time.Hour))
-		clustertest.Equal(t, name+": or earlier", current[0].OrEarlier, true)
-	}
-}
-
-// One poll does not show that a group has stalled.
-func TestRestoredProblemsOfSeveralPolls(t *testing.T) {
-	snapshot := func(at time.Duration, status cluster.GroupStatus) *cluster.Snapshot {
-		s := clustertest.NewSnapshot(at, clustertest.Metadata(), clustertest.Alive(0))
-		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{{Name: "g", Members: 1, Verdict: cluster.GroupVerdict{Status: status}}}})
-		return s
-	}
-	s := snapshot(0, cluster.StatusStalled)
-	clustertest.Equal(t, "before", clustertest.Keys(problemstest.Problems(s)), "group g")
-
-	ps := restore(t, s, time.Minute)
-	current, _, _ := ps.Update(snapshot(time.Minute, cluster.StatusUnknown))
-	clustertest.Equal(t, "after a restart", clustertest.Keys(current), "group g")
-	clustertest.Equal(t, "the group is observed", current[0].Observed, false)
-	current, _, _ = ps.Update(snapshot(2*time.Minute, cluster.StatusOK))
-	clustertest.Equal(t, "later", clustertest.Keys(current), "")
 }
 
 func TestProblemReplacesAnother(t *testing.T) {

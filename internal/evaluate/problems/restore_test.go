@@ -1,14 +1,17 @@
 package problems_test
 
 import (
+	"encoding/json"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
 )
@@ -132,4 +135,74 @@ func TestRestoredHistory(t *testing.T) {
 		clustertest.Equal(t, c.name+": registrations", len(s.History.Registrations[0]) > 0, c.want != "")
 		clustertest.Equal(t, c.name+": registered since", s.History.RegisteredSince[1], clustertest.T0)
 	}
+}
+
+// restore returns problems that were saved at the time of a snapshot and restored later.
+func restore(t *testing.T, s *cluster.Snapshot, later time.Duration) *problems.Tracker {
+	t.Helper()
+	data, err := json.Marshal(alertstate.Saved{At: s.Finished, Problems: s.Problems})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var saved alertstate.Saved
+	if err := json.Unmarshal(data, &saved); err != nil {
+		t.Fatal(err)
+	}
+	ps := &problems.Tracker{}
+	ps.Restore(saved, s.Finished.Add(later))
+	return ps
+}
+
+func TestRestoredProblems(t *testing.T) {
+	healthy := clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 0, []int32{0, 1}))
+	failedOver := clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 1, []int32{1}))
+	failed := func(at time.Duration) *cluster.Snapshot {
+		return clustertest.NewSnapshot(at, failedOver, clustertest.Brokers("down up")...)
+	}
+
+	ps := &problems.Tracker{}
+	ps.Update(clustertest.NewSnapshot(0, healthy, clustertest.Brokers("up up")...))
+	s := failed(time.Minute)
+	s.Problems, _, _ = ps.Update(s)
+	clustertest.Equal(t, "the start is certain", s.Problems[0].OrEarlier, false)
+
+	current, started, _ := restore(t, s, time.Minute).Update(failed(2 * time.Minute))
+	clustertest.Equal(t, "since", current[0].Since, clustertest.T0.Add(time.Minute))
+	clustertest.Equal(t, "the start is certain after a restart", current[0].OrEarlier, false)
+	clustertest.Equal(t, "reported after a restart", clustertest.Keys(started), "broker 0")
+
+	_, _, resolved := restore(
+		t,
+		s,
+		time.Minute,
+	).Update(clustertest.NewSnapshot(2*time.Minute, healthy, clustertest.Brokers("up up")...))
+	clustertest.Equal(t, "resolved meanwhile", clustertest.Keys(resolved), "broker 0")
+
+	for name, ps := range map[string]*problems.Tracker{
+		"old record":           restore(t, s, cluster.MaxSavedAge+time.Second),
+		"record of the future": restore(t, s, -time.Second),
+		"no record":            {},
+	} {
+		current, _, _ := ps.Update(failed(time.Hour))
+		clustertest.Equal(t, name+": since", current[0].Since, clustertest.T0.Add(time.Hour))
+		clustertest.Equal(t, name+": or earlier", current[0].OrEarlier, true)
+	}
+}
+
+// One poll does not show that a group has stalled.
+func TestRestoredProblemsOfSeveralPolls(t *testing.T) {
+	snapshot := func(at time.Duration, status cluster.GroupStatus) *cluster.Snapshot {
+		s := clustertest.NewSnapshot(at, clustertest.Metadata(), clustertest.Alive(0))
+		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{{Name: "g", Members: 1, Verdict: cluster.GroupVerdict{Status: status}}}})
+		return s
+	}
+	s := snapshot(0, cluster.StatusStalled)
+	clustertest.Equal(t, "before", clustertest.Keys(problemstest.Problems(s)), "group g")
+
+	ps := restore(t, s, time.Minute)
+	current, _, _ := ps.Update(snapshot(time.Minute, cluster.StatusUnknown))
+	clustertest.Equal(t, "after a restart", clustertest.Keys(current), "group g")
+	clustertest.Equal(t, "the group is observed", current[0].Observed, false)
+	current, _, _ = ps.Update(snapshot(2*time.Minute, cluster.StatusOK))
+	clustertest.Equal(t, "later", clustertest.Keys(current), "")
 }
