@@ -250,15 +250,15 @@ func (r *pollState) followReportedBrokers() {
 
 // bootstrapToProbe returns the bootstrap addresses if no broker is known, or if none answered
 // in the last poll: all of them may have moved. Otherwise it returns those that did not answer.
-func (r *pollState) bootstrapToProbe() []kafka.Node {
+func (p *Reader) bootstrapToProbe(prev *cluster.Snapshot) []kafka.Node {
 	// Brokers does not include bootstrap addresses.
-	reached := slices.ContainsFunc(r.prev.Brokers, func(b cluster.Broker) bool { return b.Probe.Answered() })
-	for _, b := range r.reader.known {
+	reached := slices.ContainsFunc(prev.Brokers, func(b cluster.Broker) bool { return b.Probe.Answered() })
+	for _, b := range p.known {
 		if b.Address != "" && reached {
-			return r.reader.deadAddresses
+			return p.deadAddresses
 		}
 	}
-	return r.reader.bootstrapAddresses()
+	return p.bootstrapAddresses()
 }
 
 func (p *Reader) bootstrapAddresses() []kafka.Node {
@@ -282,9 +282,9 @@ func (r *pollState) listBrokers() (faults []cluster.Fault) {
 			b.RegistrationVersion = probe.node.Registration
 			nodes = append(nodes, probe.node)
 			if b.Probe.Answered() {
-				r.identify(&b)
+				r.reader.identify(&b)
 			}
-			faults = append(faults, r.countProbe(probe.node.String(), b.Probe)...)
+			faults = append(faults, countProbe(r.Snapshot, probe.node.String(), b.Probe)...)
 		} else if b.Registration != nil {
 			_, b.Probe.Err = r.reader.address(b.Registration)
 			fault := brokerFault(k.ID, b.Probe.Err)
@@ -299,25 +299,25 @@ func (r *pollState) listBrokers() (faults []cluster.Fault) {
 }
 
 // identify adds release and mode to a broker that has responded, and remembers them.
-func (r *pollState) identify(b *cluster.Broker) {
-	identity := r.reader.brokers.Identity(kafka.NodeOf(b))
+func (p *Reader) identify(b *cluster.Broker) {
+	identity := p.brokers.Identity(kafka.NodeOf(b))
 	b.Release = identity.Release
 	b.Mode = identity.Mode
 	if identity.IsMigrating {
 		b.Mode = cluster.ModeMigration
 	}
-	known := r.reader.known[b.ID]
+	known := p.known[b.ID]
 	known.Mode = b.Mode
 	known.Release = b.Release
-	r.reader.known[b.ID] = known
+	p.known[b.ID] = known
 }
 
 func (r *pollState) listBootstrap() (faults []cluster.Fault) {
 	var dead []kafka.Node
 	for _, n := range r.bootstrapNodes {
 		isReached := r.BrokersResponding > 0
-		fault := r.countProbe(cluster.BootstrapAddress+n.Addr, r.probes.of(n.ID, n.Addr).result)
-		if len(fault) == 0 && !r.isAdvertised(n.Addr) {
+		fault := countProbe(r.Snapshot, cluster.BootstrapAddress+n.Addr, r.probes.of(n.ID, n.Addr).result)
+		if len(fault) == 0 && !isAdvertised(r.Snapshot, n.Addr) {
 			r.UnadvertisedAddress = n.Addr
 		}
 		if len(fault) > 0 {
@@ -333,14 +333,14 @@ func (r *pollState) listBootstrap() (faults []cluster.Fault) {
 }
 
 // countProbe counts a probe and returns its fault, if any.
-func (r *pollState) countProbe(target string, probe cluster.Probe) []cluster.Fault {
+func countProbe(s *cluster.Snapshot, target string, probe cluster.Probe) []cluster.Fault {
 	reason := kafka.Reason(probe.Err)
 	if reason == cluster.ReasonLocal || reason == cluster.ReasonThrottled { // nothing was sent
 		return []cluster.Fault{{Target: target, Reason: reason, Err: probe.Err}}
 	}
-	r.BrokersProbed++
+	s.BrokersProbed++
 	if probe.Answered() {
-		r.BrokersResponding++
+		s.BrokersResponding++
 		return nil
 	}
 	return []cluster.Fault{{Target: target, Reason: string(probe.Status), Err: probe.Err}}

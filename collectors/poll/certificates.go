@@ -67,22 +67,22 @@ func (r *pollState) addCertificates() {
 		r.Certificates[cluster.RoleBroker] = nil
 		for i := range r.Brokers {
 			b := &r.Brokers[i]
-			r.addChain(cluster.RoleBroker, fmt.Sprint(b.ID), known[b.Address])
+			addChain(r.Snapshot, cluster.RoleBroker, fmt.Sprint(b.ID), known[b.Address])
 		}
 	}
 	if zooKeeper.TLS.Enabled {
 		for _, server := range servers {
-			r.addChain(cluster.RoleZooKeeper, server, known[server])
+			addChain(r.Snapshot, cluster.RoleZooKeeper, server, known[server])
 		}
 	}
 	if cfg.Kafka.TLS.HasCertificate() {
-		r.addChain(cluster.RoleEvenkeel, "kafka", describeCertificates(security.ClientChain(cfg.Kafka.TLS)))
+		addChain(r.Snapshot, cluster.RoleEvenkeel, "kafka", describeCertificates(security.ClientChain(cfg.Kafka.TLS)))
 	}
 	if zooKeeper.TLS.HasCertificate() {
-		r.addChain(cluster.RoleEvenkeel, "zookeeper", describeCertificates(security.ClientChain(zooKeeper.TLS)))
+		addChain(r.Snapshot, cluster.RoleEvenkeel, "zookeeper", describeCertificates(security.ClientChain(zooKeeper.TLS)))
 	}
 }
 
-func (r *pollState) addChain(role cluster.CertificateRole, holder string, certificates []cluster.Certificate) {
-	r.Certificates[role] = append(r.Certificates[role], cluster.Chain{Holder: holder, Certificates: certificates})
+func addChain(s *cluster.Snapshot, role cluster.CertificateRole, holder string, certificates []cluster.Certificate) {
+	s.Certificates[role] = append(s.Certificates[role], cluster.Chain{Holder: holder, Certificates: certificates})
 }

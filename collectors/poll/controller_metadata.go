@@ -47,9 +47,9 @@ type brokerMetadata struct {
 // fetchMetadata requests metadata from a broker, and then the reassignments, which only an
 // active controller can answer. That request goes last because it blocks the connection while
 // there is no controller.
-func (r *pollState) fetchMetadata(ctx context.Context, n kafka.Node) (*brokerMetadata, error) {
-	v := &brokerMetadata{node: n, identity: r.reader.brokers.Identity(n)}
-	if err := r.fetchOwnMetadata(ctx, v); err != nil {
+func (p *Reader) fetchMetadata(ctx context.Context, prev *cluster.Snapshot, n kafka.Node) (*brokerMetadata, error) {
+	v := &brokerMetadata{node: n, identity: p.brokers.Identity(n)}
+	if err := p.fetchOwnMetadata(ctx, prev, v); err != nil {
 		return nil, err
 	}
 	if !v.identity.Reassignments {
@@ -58,7 +58,7 @@ func (r *pollState) fetchMetadata(ctx context.Context, n kafka.Node) (*brokerMet
 	}
 	ctx, cancel := withShare(ctx, maxMetadataBrokers)
 	defer cancel()
-	v.moves, v.controllerErr = r.reader.brokers.Reassignments(ctx, n)
+	v.moves, v.controllerErr = p.brokers.Reassignments(ctx, n)
 	if errors.Is(v.controllerErr, kafka.ErrLeaderUnchecked) {
 		v.quorumErr = v.controllerErr
 		v.controllerErr = nil
@@ -68,10 +68,10 @@ func (r *pollState) fetchMetadata(ctx context.Context, n kafka.Node) (*brokerMet
 
 // fetchOwnMetadata requests what the broker answers itself. It uses at most half of the
 // remaining time, so that there is time to query another broker.
-func (r *pollState) fetchOwnMetadata(ctx context.Context, v *brokerMetadata) (err error) {
+func (p *Reader) fetchOwnMetadata(ctx context.Context, prev *cluster.Snapshot, v *brokerMetadata) (err error) {
 	ctx, cancel := withShare(ctx, 2)
 	defer cancel()
-	v.metadata, err = r.reader.brokers.Metadata(ctx, v.node)
+	v.metadata, err = p.brokers.Metadata(ctx, v.node)
 	if err != nil {
 		return err
 	}
@@ -79,13 +79,13 @@ func (r *pollState) fetchOwnMetadata(ctx context.Context, v *brokerMetadata) (er
 		return nil
 	}
 	// Features may change while the brokers are running. Old releases do not report them.
-	v.features, _ = r.reader.brokers.Features(ctx, v.node)
+	v.features, _ = p.brokers.Features(ctx, v.node)
 	if v.identity.EligibleLeaders && (v.features == nil || v.features[elrFeature].Finalized > 0) {
-		r.fetchEligibleLeaders(ctx, v)
+		p.fetchEligibleLeaders(ctx, prev, v)
 	}
 	if v.identity.DescribesCluster {
 		// DescribeCluster adds the fenced brokers.
-		v.description, err = r.reader.brokers.DescribeCluster(ctx, v.node)
+		v.description, err = p.brokers.DescribeCluster(ctx, v.node)
 		if err != nil {
 			v.faults = append(v.faults, nodeFault(v.node, err))
 		}
@@ -123,7 +123,7 @@ func (r *pollState) readFromBrokers(ctx context.Context) {
 // findMetadata queries brokers until a controller confirms metadata that is not outdated, or denies the request. If
 // none does, it returns the first response.
 func (r *pollState) findMetadata(ctx context.Context) (first *brokerMetadata, faults []cluster.Fault) {
-	preferred := r.lastController()
+	preferred := lastController(r.prev)
 	for queried := 0; queried < maxMetadataBrokers; {
 		n, ok := r.probes.next(ctx, preferred)
 		if !ok {
@@ -132,7 +132,7 @@ func (r *pollState) findMetadata(ctx context.Context) (first *brokerMetadata, fa
 		if !r.reader.brokers.Identity(n).Reassignments && r.canConfirm(ctx) {
 			continue // during an upgrade, prefer brokers that can confirm
 		}
-		v, err := r.fetchMetadata(ctx, n)
+		v, err := r.reader.fetchMetadata(ctx, r.prev, n)
 		if err != nil {
 			faults = append(faults, nodeFault(n, err))
 			continue
@@ -148,7 +148,7 @@ func (r *pollState) findMetadata(ctx context.Context) (first *brokerMetadata, fa
 			first = v
 		}
 		switch {
-		case v.controllerErr == nil && r.isOutdated(v):
+		case v.controllerErr == nil && r.reader.isOutdated(v):
 			r.olderBroker = new(n.ID)
 			preferred = r.reader.newest.broker
 		case v.controllerErr == nil, errors.Is(v.controllerErr, errNotSupported), kafka.Reason(v.controllerErr) == cluster.ReasonPermission:
@@ -173,8 +173,8 @@ func (r *pollState) canConfirm(ctx context.Context) bool {
 	return slices.ContainsFunc(r.probes.answered(), func(n kafka.Node) bool { return r.reader.brokers.Identity(n).Reassignments })
 }
 
-func (r *pollState) lastController() int32 {
-	if c, _ := r.prev.Controller.Get(); c.Exists && c.Named {
+func lastController(prev *cluster.Snapshot) int32 {
+	if c, _ := prev.Controller.Get(); c.Exists && c.Named {
 		return c.ID
 	}
 	return -1
@@ -197,12 +197,12 @@ func (r *pollState) applyMetadata(v *brokerMetadata) error {
 	}
 	r.Unconfirmed = protocolOnly(v.identity) || errors.Is(v.controllerErr, errNotSupported)
 	if r.Unconfirmed || v.controllerErr == nil {
-		r.setController(v)
+		setController(r.Snapshot, v)
 	}
 	if !r.Unconfirmed {
 		r.controllerUnreachable = v.controllerUnreachable()
 		metadata.ReassignmentsUnknown = v.controllerErr != nil
-		r.addMoves(metadata, v.moves)
+		r.reader.addMoves(metadata, v.moves)
 		if err := r.validate(v); err != nil {
 			clearStates(metadata)
 			r.Registrations = cluster.FailedResult[map[int32]*cluster.Registration](err)
@@ -215,9 +215,9 @@ func (r *pollState) applyMetadata(v *brokerMetadata) error {
 
 // validate returns why the metadata may be stale. Otherwise it keeps it as the newest.
 func (r *pollState) validate(v *brokerMetadata) error {
-	isValid := r.reader.metadataValidity.observe(time.Now(), v.controllerErr == nil, r.sessionTimeout(v))
+	isValid := r.reader.metadataValidity.observe(time.Now(), v.controllerErr == nil, r.reader.brokerSessionTimeout(v))
 	switch {
-	case isValid && r.isOutdated(v):
+	case isValid && r.reader.isOutdated(v):
 		r.OutdatedBroker = new(v.node.ID)
 		return errOutdated
 	case isValid:
@@ -249,26 +249,26 @@ func (v *brokerMetadata) controllerUnreachable() bool {
 
 // setController stores the controller. In KRaft mode metadata names an arbitrary broker
 // instead.
-func (r *pollState) setController(v *brokerMetadata) {
+func setController(s *cluster.Snapshot, v *brokerMetadata) {
 	switch c := v.metadata.Controller; {
 	case protocolOnly(v.identity):
-	case v.identity.Mode == cluster.ModeKRaft || r.HasKRaftController():
+	case v.identity.Mode == cluster.ModeKRaft || s.HasKRaftController():
 		if v.controllerErr == nil {
-			r.Controller = cluster.NewResult(cluster.Controller{Exists: true})
+			s.Controller = cluster.NewResult(cluster.Controller{Exists: true})
 		}
 	case v.controllerErr == nil:
-		r.Controller = cluster.NewResult(cluster.Controller{ID: v.node.ID, Exists: true, Named: v.node.ID >= 0})
+		s.Controller = cluster.NewResult(cluster.Controller{ID: v.node.ID, Exists: true, Named: v.node.ID >= 0})
 	case v.identity.NamesController:
-		r.Controller = cluster.NewResult(cluster.Controller{ID: c, Exists: c >= 0, Named: c >= 0})
+		s.Controller = cluster.NewResult(cluster.Controller{ID: c, Exists: c >= 0, Named: c >= 0})
 	}
 }
 
-// sessionTimeout returns how long the controller waits for a broker before it fences or
+// brokerSessionTimeout returns how long the controller waits for a broker before it fences or
 // removes it.
-func (r *pollState) sessionTimeout(v *brokerMetadata) time.Duration {
+func (p *Reader) brokerSessionTimeout(v *brokerMetadata) time.Duration {
 	switch {
-	case r.reader.sessionTimeout > 0:
-		return r.reader.sessionTimeout
+	case p.sessionTimeout > 0:
+		return p.sessionTimeout
 	case v.identity.Mode == cluster.ModeKRaft:
 		return sessionTimeoutKRaft
 	default:

@@ -12,47 +12,47 @@ const elrFeature = "eligible.leader.replicas.version"
 // fetchEligibleLeaders adds the eligible leader replicas (KIP-966) to the metadata. Only partitions
 // below their minimum ISR have any. The request directly follows that for metadata and goes to the
 // same broker, so that both show the same state.
-func (r *pollState) fetchEligibleLeaders(ctx context.Context, v *brokerMetadata) {
+func (p *Reader) fetchEligibleLeaders(ctx context.Context, prev *cluster.Snapshot, v *brokerMetadata) {
 	metadata := v.metadata.TopicMetadata
 	var topics []string
 	for i := range metadata.Topics {
-		if t := &metadata.Topics[i]; r.mayHaveELR(t) {
+		if t := &metadata.Topics[i]; p.mayHaveELR(t) {
 			topics = append(topics, t.Name)
 		}
 	}
 	if len(topics) == 0 {
 		return
 	}
-	partitions, err := r.reader.brokers.EligibleLeaders(ctx, v.node, topics)
+	partitions, err := p.brokers.EligibleLeaders(ctx, v.node, topics)
 	if err != nil {
 		v.faults = append(v.faults, nodeFault(v.node, err))
 	}
-	before, _ := r.prev.Metadata.Get()
+	before, _ := prev.Metadata.Get()
 	for _, e := range partitions {
-		p := metadata.Topic(e.Topic).Partition(e.Partition)
+		partition := metadata.Topic(e.Topic).Partition(e.Partition)
 		old := before.Topic(e.Topic).Partition(e.Partition)
 		switch {
-		case p == nil:
-		case p.LeaderEpoch == e.LeaderEpoch:
-			p.ELR = e.Replicas
-			p.LastKnownELR = e.LastKnown
-		case p.Leader == cluster.NoLeader && old != nil && old.LeaderEpoch == p.LeaderEpoch:
+		case partition == nil:
+		case partition.LeaderEpoch == e.LeaderEpoch:
+			partition.ELR = e.Replicas
+			partition.LastKnownELR = e.LastKnown
+		case partition.Leader == cluster.NoLeader && old != nil && old.LeaderEpoch == partition.LeaderEpoch:
 			// A leader was elected between the two requests. The next poll needs the replicas
 			// that were eligible until then to recognize an unclean election.
-			p.ELR = old.ELR
-			p.LastKnownELR = old.LastKnownELR
+			partition.ELR = old.ELR
+			partition.LastKnownELR = old.LastKnownELR
 		}
 	}
 }
 
 // mayHaveELR reports whether a partition is below its minimum ISR, or under-replicated if the minimum
 // is not known yet.
-func (r *pollState) mayHaveELR(t *cluster.Topic) bool {
-	minISR := r.reader.configs[t.Name].minISR
+func (p *Reader) mayHaveELR(t *cluster.Topic) bool {
+	minISR := p.configs[t.Name].minISR
 	for i := range t.Partitions {
-		p := &t.Partitions[i]
-		spare, known := p.SpareReplicas(min(minISR, len(p.Replicas)))
-		if p.State == cluster.StateRecorded && (len(p.ISR) == 0 || known && spare < 0 || !known && len(p.ISR) < len(p.Replicas)) {
+		partition := &t.Partitions[i]
+		spare, known := partition.SpareReplicas(min(minISR, len(partition.Replicas)))
+		if partition.State == cluster.StateRecorded && (len(partition.ISR) == 0 || known && spare < 0 || !known && len(partition.ISR) < len(partition.Replicas)) {
 			return true
 		}
 	}

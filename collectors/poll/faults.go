@@ -102,7 +102,7 @@ func (r *pollState) markRefused() {
 	for source, o := range r.Outcomes {
 		permitted := r.reader.permitted[source]
 		last := permitted.All
-		if r.hasData(source) {
+		if hasData(r.Snapshot, source) {
 			permitted.Some = r.Finished
 		} else {
 			last = permitted.Some
@@ -126,11 +126,11 @@ func (r *pollState) markRefused() {
 }
 
 // hasData reports whether the poll has read at least a part of a source.
-func (r *pollState) hasData(source cluster.Source) bool {
-	if groups, ok := r.Groups.Get(); ok && source == cluster.SourceGroups {
+func hasData(s *cluster.Snapshot, source cluster.Source) bool {
+	if groups, ok := s.Groups.Get(); ok && source == cluster.SourceGroups {
 		return slices.ContainsFunc(groups.Groups, func(g cluster.Group) bool { return !g.OffsetsUnknown })
 	}
-	return r.Outcomes[source].Err == nil
+	return s.Outcomes[source].Err == nil
 }
 
 func isTimeout(err error) bool { return kafka.Status(err) == cluster.BrokerTimeout }

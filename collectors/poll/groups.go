@@ -92,8 +92,8 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 			groups.FailedCoordinators = append(groups.FailedCoordinators, all[i].node.ID)
 		}
 	}
-	groups.Unread = r.unreadGroups(all, groups.Groups)
-	r.findUnmatchedPatterns(groups, all, old)
+	groups.Unread = r.reader.unreadGroups(all, groups.Groups)
+	r.reader.findUnmatchedPatterns(groups, all, old)
 	r.reader.oldGroups = old
 	r.addOldGroups(groups, metadata.Topic(cluster.OffsetsTopic) != nil)
 	r.reader.groups.forget(r.Started)
@@ -102,7 +102,7 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 }
 
 // unreadGroups returns the errors of the groups for which no coordinator had an answer.
-func (r *pollState) unreadGroups(all []coordinatedGroups, found []cluster.Group) map[string]error {
+func (p *Reader) unreadGroups(all []coordinatedGroups, found []cluster.Group) map[string]error {
 	unread := map[string]error{}
 	for i := range all {
 		maps.Copy(unread, all[i].unread)
@@ -115,7 +115,7 @@ func (r *pollState) unreadGroups(all []coordinatedGroups, found []cluster.Group)
 	for name, err := range unread {
 		if g := cluster.FindGroup(found, name); g != nil && !g.OffsetsUnknown {
 			delete(unread, name)
-		} else if known := r.reader.groups[name]; known != nil && errors.Is(err, kafka.ErrNotCoordinator) {
+		} else if known := p.groups[name]; known != nil && errors.Is(err, kafka.ErrNotCoordinator) {
 			known.coordinator = anyBroker
 		}
 	}
@@ -123,8 +123,8 @@ func (r *pollState) unreadGroups(all []coordinatedGroups, found []cluster.Group)
 }
 
 // findUnmatchedPatterns sets the patterns of objectives and owners that apply to no group, on any shard.
-func (r *pollState) findUnmatchedPatterns(groups *cluster.Groups, all []coordinatedGroups, old oldGroups) {
-	cfg := &r.reader.cfg
+func (p *Reader) findUnmatchedPatterns(groups *cluster.Groups, all []coordinatedGroups, old oldGroups) {
+	cfg := &p.cfg
 	if len(cfg.Groups.Objectives)+len(cfg.Owners) == 0 {
 		return
 	}

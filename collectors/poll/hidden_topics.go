@@ -152,9 +152,9 @@ func (r *pollState) oldestLogListing() (oldest time.Time) {
 
 // omittedLogs returns the topics that have logs, but are not in the metadata. Brokers report all logs, whatever the
 // topic ACLs say. That only means something in KRaft mode: with ZooKeeper, logs of deleted topics can stay forever.
-func (r *pollState) omittedLogs(dirs []cluster.LogDir) (topics []string) {
-	metadata, ok := r.Metadata.Get()
-	if !ok || r.Mode != cluster.ModeKRaft || r.Migration().IsRunning {
+func omittedLogs(s *cluster.Snapshot, dirs []cluster.LogDir) (topics []string) {
+	metadata, ok := s.Metadata.Get()
+	if !ok || s.Mode != cluster.ModeKRaft || s.Migration().IsRunning {
 		return nil
 	}
 	for i := range dirs {

@@ -155,7 +155,7 @@ func (r *pollState) findMisadvertised(ctx context.Context) {
 			return
 		}
 		for _, n := range r.reader.bootstrapAddresses() {
-			if len(searches) < maxSearches && !r.isAdvertised(n.Addr) && !slices.Contains(r.reader.deadAddresses, n) {
+			if len(searches) < maxSearches && !isAdvertised(r.Snapshot, n.Addr) && !slices.Contains(r.reader.deadAddresses, n) {
 				searches = append(searches, kafka.Node{ID: b.ID, Addr: n.Addr})
 			}
 		}
@@ -181,6 +181,6 @@ const (
 	maxSearches = 9
 )
 
-func (r *pollState) isAdvertised(address string) bool {
-	return slices.ContainsFunc(r.Brokers, func(b cluster.Broker) bool { return b.Address == address })
+func isAdvertised(s *cluster.Snapshot, address string) bool {
+	return slices.ContainsFunc(s.Brokers, func(b cluster.Broker) bool { return b.Address == address })
 }

@@ -144,19 +144,19 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 			if r.reader.cfg.Probe.Enabled {
 				delete(d.dirs[j].Logs, r.reader.cfg.Probe.Topic)
 			}
-			r.setCapacity(&d.dirs[j])
-			r.countMessages(&d.dirs[j])
+			r.reader.setCapacity(&d.dirs[j])
+			countMessages(r.Snapshot, &d.dirs[j])
 			d.dirs[j].SetSizes(r.prev.Reassignments)
 		}
-		d.omittedTopics = r.omittedLogs(d.dirs)
+		d.omittedTopics = omittedLogs(r.Snapshot, d.dirs)
 		d.isCompared = d.Err == nil && r.Metadata.OK()
 		r.logDirsRead[n.ID] = d.read
 	}
 }
 
 // setCapacity sets the size of a volume that the broker does not report.
-func (r *pollState) setCapacity(d *cluster.LogDir) {
-	if capacity := int64(r.reader.cfg.Kafka.LogDirCapacity); d.Total == 0 && capacity > 0 && !d.Failed {
+func (p *Reader) setCapacity(d *cluster.LogDir) {
+	if capacity := int64(p.cfg.Kafka.LogDirCapacity); d.Total == 0 && capacity > 0 && !d.Failed {
 		d.IsEstimated = true
 		d.Total = capacity
 		d.Usable = max(capacity-d.Size(), 0)
@@ -165,8 +165,8 @@ func (r *pollState) setCapacity(d *cluster.LogDir) {
 
 // countMessages notes how many messages the replicas have now. Their sizes are used for minutes, in which retention may
 // delete most of a log.
-func (r *pollState) countMessages(d *cluster.LogDir) {
-	metadata, _ := r.Metadata.Get()
+func countMessages(s *cluster.Snapshot, d *cluster.LogDir) {
+	metadata, _ := s.Metadata.Get()
 	for i := range d.Replicas {
 		replica := &d.Replicas[i]
 		replica.Messages = -1

@@ -102,7 +102,7 @@ func (r *pollState) requestLogEnds(ctx context.Context, replicas []cluster.Repli
 	ends := map[cluster.Replica]cluster.Offset{}
 	for i, n := range nodes {
 		support := r.reader.logEndSupport[n.ID]
-		asked, answered := r.addLogEnds(ends, n.ID, requested[n.ID], responses[i])
+		asked, answered := addLogEnds(r.Snapshot, ends, n.ID, requested[n.ID], responses[i])
 		switch {
 		case support.isConfirmed && errs[i] != nil:
 			r.addOffsetsFault(n.ID, "check for stalled followers", errs[i])
@@ -121,13 +121,14 @@ func (r *pollState) requestLogEnds(ctx context.Context, replicas []cluster.Repli
 }
 
 // addLogEnds adds the known offsets of a response, and counts the partitions that the broker follows.
-func (r *pollState) addLogEnds(
+func addLogEnds(
+	s *cluster.Snapshot,
 	ends map[cluster.Replica]cluster.Offset,
 	broker int32,
 	requested map[string][]int32,
 	response kafka.LogOffsets,
 ) (asked, answered int) {
-	metadata, _ := r.Metadata.Get()
+	metadata, _ := s.Metadata.Get()
 	for topic, offsets := range response.Offsets {
 		t := metadata.Topic(topic)
 		for i, end := range offsets {

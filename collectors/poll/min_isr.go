@@ -59,7 +59,7 @@ func (r *pollState) refreshMinISRDefaults(ctx context.Context, metadata *cluster
 		return
 	}
 	rejectsWrites := map[int32]bool{}
-	for t, p := range r.underMinISR {
+	for t, p := range underMinISR(r.prev) {
 		if r.reader.configs[t.Name].inheritsMinISR {
 			rejectsWrites[p.Leader] = true
 		}

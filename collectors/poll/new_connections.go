@@ -39,7 +39,7 @@ func (r *pollState) openConnections(ctx context.Context) (finish func()) {
 		done <- concurrently(due, func(_ int, n kafka.Node) error { return r.reader.brokers.Connect(ctx, n) })
 	})
 	return func() {
-		r.recordConnections(due, <-done)
+		r.reader.recordConnections(due, <-done)
 		r.addConnections()
 	}
 }
@@ -58,14 +58,14 @@ func (r *pollState) mayBeElected(broker int32) bool {
 
 // recordConnections stores the results of new connections. One that failed is tried in every poll. When one starts
 // to fail, the next poll tries all brokers, because they often share the cause.
-func (r *pollState) recordConnections(nodes []kafka.Node, errs []error) {
+func (p *Reader) recordConnections(nodes []kafka.Node, errs []error) {
 	hasNewFailure := false
 	for i, n := range nodes {
-		check := r.reader.connections[n.ID]
+		check := p.connections[n.ID]
 		status := kafka.Status(errs[i])
 		if status == cluster.BrokerAlive {
 			check.failure = nil
-			check.due = r.reader.nextTurn(n.ID)
+			check.due = p.nextTurn(n.ID)
 			continue
 		}
 		if status == cluster.BrokerUnknown && check.failure != nil {
@@ -75,8 +75,8 @@ func (r *pollState) recordConnections(nodes []kafka.Node, errs []error) {
 		check.failure = &cluster.Probe{Status: status, Err: errs[i]}
 	}
 	if hasNewFailure {
-		for _, check := range r.reader.connections {
-			check.due = r.reader.polls
+		for _, check := range p.connections {
+			check.due = p.polls
 		}
 	}
 }

@@ -117,9 +117,10 @@ func (r *pollState) addOtherClusters() {
 		case inWatchedCluster:
 		}
 	}
+	isOwn := func(address string) bool { return isAdvertised(r.Snapshot, address) }
 	switch {
 	case len(others) == 0:
-	case len(others) < len(p.bootstrap.answers), slices.ContainsFunc(p.cfg.Kafka.Brokers, r.isAdvertised):
+	case len(others) < len(p.bootstrap.answers), slices.ContainsFunc(p.cfg.Kafka.Brokers, isOwn):
 		r.ExtraClusters = others
 	case p.cfg.Disposable && !isPinned:
 		p.FollowBootstrap()

@@ -32,8 +32,8 @@ type newestMetadata struct {
 
 // isOutdated reports whether a response is older than that of another broker before. The metadata of one broker only
 // goes back if that of the cluster does.
-func (r *pollState) isOutdated(v *brokerMetadata) bool {
-	newest := r.reader.newest
+func (p *Reader) isOutdated(v *brokerMetadata) bool {
+	newest := p.newest
 	return v.node.ID != newest.broker && activity.IsOlder(v.metadata.TopicMetadata, newest.topics)
 }
 
@@ -54,7 +54,7 @@ const propagationTime = time.Second
 // compareBrokers asks other brokers if there is a reason to doubt a response. It returns the response to use.
 func (r *pollState) compareBrokers(ctx context.Context, v *brokerMetadata) *brokerMetadata {
 	for _, n := range r.brokersToCompare(ctx, v) {
-		other, err := r.fetchMetadata(ctx, n)
+		other, err := r.reader.fetchMetadata(ctx, r.prev, n)
 		if err != nil {
 			r.OutdatedBroker = r.prev.OutdatedBroker
 			continue
@@ -66,7 +66,7 @@ func (r *pollState) compareBrokers(ctx context.Context, v *brokerMetadata) *brok
 		if v.controllerErr != nil {
 			break
 		}
-		if r.keepDiffering(ctx, v, other) {
+		if r.reader.keepDiffering(ctx, v, other) {
 			r.OutdatedBroker = new(other.node.ID)
 			break
 		}
@@ -155,11 +155,11 @@ func hasLargerISR(m, other *cluster.TopicMetadata) bool {
 }
 
 // keepDiffering reports whether two brokers differ about a partition, and both repeat their answer a moment later.
-func (r *pollState) keepDiffering(ctx context.Context, a, b *brokerMetadata) bool {
+func (p *Reader) keepDiffering(ctx context.Context, a, b *brokerMetadata) bool {
 	var differing []cluster.PartitionName
 	for _, v := range []*brokerMetadata{a, b} {
-		for t, p := range v.metadata.TopicMetadata.Partitions() {
-			if name := (cluster.PartitionName{Topic: t.Name, Partition: p.ID}); !agree(a.metadata, b.metadata, name) {
+		for t, partition := range v.metadata.TopicMetadata.Partitions() {
+			if name := (cluster.PartitionName{Topic: t.Name, Partition: partition.ID}); !agree(a.metadata, b.metadata, name) {
 				differing = append(differing, name)
 			}
 		}
@@ -171,7 +171,7 @@ func (r *pollState) keepDiffering(ctx context.Context, a, b *brokerMetadata) boo
 	defer cancel()
 	timeouts.Sleep(pause, propagationTime)
 	for _, v := range []*brokerMetadata{b, a} {
-		if later, err := r.reader.brokers.Metadata(ctx, v.node); err == nil {
+		if later, err := p.brokers.Metadata(ctx, v.node); err == nil {
 			differing = slices.DeleteFunc(differing, func(name cluster.PartitionName) bool { return !agree(v.metadata, later, name) })
 		}
 	}

@@ -9,21 +9,21 @@ import (
 
 // addMoves marks the partitions that are being moved. The metadata is older than the list of moves, so a move that was
 // in the list before still counts if the metadata does not show its end.
-func (r *pollState) addMoves(metadata *cluster.TopicMetadata, moves kafka.Moves) {
-	mark := func(moves kafka.Moves, matches func(p *cluster.Partition, adding []int32) bool) {
+func (p *Reader) addMoves(metadata *cluster.TopicMetadata, moves kafka.Moves) {
+	mark := func(moves kafka.Moves, matches func(partition *cluster.Partition, adding []int32) bool) {
 		for topic, partitions := range moves {
 			t := metadata.Topic(topic)
 			for id, adding := range partitions {
-				if p := t.Partition(id); p != nil && matches(p, adding) {
-					p.Reassigning = true
-					p.Adding = adding
+				if partition := t.Partition(id); partition != nil && matches(partition, adding) {
+					partition.Reassigning = true
+					partition.Adding = adding
 				}
 			}
 		}
 	}
-	mark(r.reader.moves, isCopying)
+	mark(p.moves, isCopying)
 	mark(moves, func(*cluster.Partition, []int32) bool { return true })
-	r.reader.moves = moves
+	p.moves = moves
 }
 
 func isCopying(p *cluster.Partition, adding []int32) bool {

@@ -51,7 +51,7 @@ const recheckTimeout = 500 * time.Millisecond
 func (r *pollState) recheckClosed() {
 	again := newBrokerProbes(r.probes.ctx, r.reader.brokers, recheckTimeout)
 	for _, b := range r.probes.probes {
-		if at := r.closedAt(b.node.ID); b.node.ID >= 0 && b.result.Answered() && at.After(r.Started) && time.Since(at) > recheckTimeout {
+		if at := r.reader.closedAt(b.node.ID); b.node.ID >= 0 && b.result.Answered() && at.After(r.Started) && time.Since(at) > recheckTimeout {
 			again.start(b.node)
 		}
 	}
@@ -61,15 +61,15 @@ func (r *pollState) recheckClosed() {
 	}
 }
 
-func (r *pollState) closedAt(broker int32) time.Time {
-	stored, _ := r.reader.closed.Load(broker)
+func (p *Reader) closedAt(broker int32) time.Time {
+	stored, _ := p.closed.Load(broker)
 	at, _ := stored.(time.Time)
 	return at
 }
 
 // markClosed adds to a failed probe that the broker has closed its connection since it last responded.
 func (r *pollState) markClosed(b *cluster.Broker) {
-	switch at := r.closedAt(b.ID); {
+	switch at := r.reader.closedAt(b.ID); {
 	case at.IsZero():
 	case b.Probe.Answered() && at.Before(r.Started):
 		r.reader.closed.CompareAndDelete(b.ID, at)

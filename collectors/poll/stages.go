@@ -69,7 +69,7 @@ func (r *pollState) runStage1(ctx context.Context) {
 	for _, n := range r.reader.knownNodes() {
 		r.probes.start(n)
 	}
-	r.bootstrapNodes = r.bootstrapToProbe()
+	r.bootstrapNodes = r.reader.bootstrapToProbe(r.prev)
 	for _, n := range r.bootstrapNodes {
 		r.probes.start(n)
 	}

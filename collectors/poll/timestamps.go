@@ -94,7 +94,7 @@ func (r *leaderSearch) runWithBackoff(ctx context.Context) error {
 func (r *leaderSearch) dropUnsupported() {
 	identity := r.reader.brokers.Identity(r.node)
 	r.pending = slices.DeleteFunc(r.pending, func(s logSearch) bool {
-		if identity.Timestamps && r.isLocal(r.node, s.topic) {
+		if identity.Timestamps && r.reader.isLocal(r.node, s.topic) {
 			return false
 		}
 		// Unread configs may yet show that the topic is local, and an unsupported lookup is not repeated for an hour.

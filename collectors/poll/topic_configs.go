@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"iter"
 	"maps"
 	"math"
 	"slices"
@@ -112,13 +113,13 @@ func (r *pollState) readConfigs(ctx context.Context) {
 // that it cannot read. If there is nothing to request, it returns the faults of the last time.
 func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicMetadata) (faults []cluster.Fault) {
 	now := time.Now()
-	regular := r.topicsToRefresh(metadata, now)
+	regular := r.reader.topicsToRefresh(metadata, now)
 	due := withKeys(regular, r.problemTopics(metadata))
 	if len(due) == 0 || ctx.Err() != nil || r.mayBlockBroker(metadata) {
 		return r.reader.configFaults
 	}
 	defer func() { r.reader.configFaults = faults }()
-	read := r.configsFromZooKeeper
+	read := r.reader.configsFromZooKeeper
 	if nodes := r.answeringWith(func(i kafka.Identity) bool { return i.Configs }); len(nodes) > 0 {
 		// A broker in ZooKeeper mode reads the settings there, and one of its threads waits until ZooKeeper answers.
 		if migrated := r.answeringWith(func(i kafka.Identity) bool { return i.Mode == cluster.ModeKRaft }); len(migrated) > 0 {
@@ -130,7 +131,7 @@ func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicM
 			r.readBrokerConfigs(ctx, n)
 		}
 		read = func(ctx context.Context, topics []string) (topicConfigs, []cluster.Fault) {
-			return r.configsFromBroker(ctx, n, topics)
+			return r.reader.configsFromBroker(ctx, n, topics)
 		}
 	} else if r.reader.registry == nil || len(answering(r.Snapshot)) == 0 {
 		return nil
@@ -179,7 +180,7 @@ func (r *pollState) mayBlockBroker(metadata *cluster.TopicMetadata) bool {
 
 // topicsToRefresh returns all new and damaged topics and a batch of the oldest ones. It also removes
 // deleted topics from the cache.
-func (r *pollState) topicsToRefresh(metadata *cluster.TopicMetadata, now time.Time) []string {
+func (p *Reader) topicsToRefresh(metadata *cluster.TopicMetadata, now time.Time) []string {
 	memory := make(topicConfigs, len(metadata.Topics))
 	var unread, old []string
 	for i := range metadata.Topics {
@@ -187,21 +188,21 @@ func (r *pollState) topicsToRefresh(metadata *cluster.TopicMetadata, now time.Ti
 		if t.Deleting || t.Unreadable {
 			continue
 		}
-		m, known := r.reader.configs[t.Name]
+		m, known := p.configs[t.Name]
 		same, _ := m.topic.Same(t)
 		switch {
 		case !known, !same:
 			unread = append(unread, t.Name)
 			continue
 		// Every poll reports a damaged topic.
-		case m.damaged, m.read.Before(r.reader.configsDue):
+		case m.damaged, m.read.Before(p.configsDue):
 			unread = append(unread, t.Name)
 		case now.Sub(m.read) >= maxConfigAge, m.minISR == 1 && isPartlyReplicated(t):
 			old = append(old, t.Name)
 		}
 		memory[t.Name] = m
 	}
-	r.reader.configs = memory
+	p.configs = memory
 	slices.SortFunc(old, func(a, b string) int { return cmp.Compare(memory[a].read.UnixNano(), memory[b].read.UnixNano()) })
 	return append(unread, old[:min(len(old), configsBatch)]...)
 }
@@ -214,7 +215,7 @@ func (r *pollState) problemTopics(metadata *cluster.TopicMetadata) []string {
 		return nil
 	}
 	topics := map[string]bool{}
-	for t := range r.underMinISR {
+	for t := range underMinISR(r.prev) {
 		topics[t.Name] = true
 	}
 	if groups, ok := r.prev.Groups.Get(); ok {
@@ -231,14 +232,16 @@ func (r *pollState) problemTopics(metadata *cluster.TopicMetadata) []string {
 }
 
 // underMinISR yields the partitions that were below their minimum ISR in the last poll.
-func (r *pollState) underMinISR(yield func(*cluster.Topic, *cluster.Partition) bool) {
-	before, ok := r.prev.Metadata.Get()
-	if !ok || r.prev.Summary == nil || r.prev.Summary.UnderMinISR == 0 {
-		return
-	}
-	for t, p := range before.Partitions() {
-		if p.Health(t.MinISROf(p), nil) == cluster.PartitionUnderMinISR && !yield(t, p) {
+func underMinISR(prev *cluster.Snapshot) iter.Seq2[*cluster.Topic, *cluster.Partition] {
+	return func(yield func(*cluster.Topic, *cluster.Partition) bool) {
+		before, ok := prev.Metadata.Get()
+		if !ok || prev.Summary == nil || prev.Summary.UnderMinISR == 0 {
 			return
+		}
+		for t, p := range before.Partitions() {
+			if p.Health(t.MinISROf(p), nil) == cluster.PartitionUnderMinISR && !yield(t, p) {
+				return
+			}
 		}
 	}
 }
@@ -256,17 +259,17 @@ func isPartlyReplicated(t *cluster.Topic) bool {
 }
 
 // configsFromBroker requests the effective settings, which include broker defaults.
-func (r *pollState) configsFromBroker(ctx context.Context, n kafka.Node, topics []string) (topicConfigs, []cluster.Fault) {
-	exported := r.reader.cfg.Topics.Configs
-	reported, refused, err := r.reader.brokers.TopicConfigs(ctx, n, topics, withKeys(topicKeys, exported)...)
+func (p *Reader) configsFromBroker(ctx context.Context, n kafka.Node, topics []string) (topicConfigs, []cluster.Fault) {
+	exported := p.cfg.Topics.Configs
+	reported, refused, err := p.brokers.TopicConfigs(ctx, n, topics, withKeys(topicKeys, exported)...)
 	if err == nil || isTimeout(err) {
-		r.reader.configTimeouts.Record(time.Now(), err, configPause)
+		p.configTimeouts.Record(time.Now(), err, configPause)
 	}
 	if err != nil {
 		return nil, []cluster.Fault{brokerFault(n.ID, err)}
 	}
 	configs := parseTopicConfigs(reported, exported)
-	isService := protocolOnly(r.reader.brokers.Identity(n))
+	isService := protocolOnly(p.brokers.Identity(n))
 	count := 0
 	var first error
 	for _, topic := range topics {
@@ -296,12 +299,12 @@ func (r *pollState) configsFromBroker(ctx context.Context, n kafka.Node, topics 
 
 // configsFromZooKeeper reads the topics' own settings. If a topic has no min.insync.replicas, it uses
 // kafka.min_insync_replicas, since old releases do not report the broker default.
-func (r *pollState) configsFromZooKeeper(ctx context.Context, topics []string) (topicConfigs, []cluster.Fault) {
-	reported, faults, err := r.reader.registry.TopicConfigs(ctx, topics)
+func (p *Reader) configsFromZooKeeper(ctx context.Context, topics []string) (topicConfigs, []cluster.Fault) {
+	reported, faults, err := p.registry.TopicConfigs(ctx, topics)
 	if err != nil {
 		return nil, append(faults, zooKeeperFault("ZooKeeper", err))
 	}
-	configs := parseTopicConfigs(reported, r.reader.cfg.Topics.Configs)
+	configs := parseTopicConfigs(reported, p.cfg.Topics.Configs)
 	for _, topic := range topics {
 		c := configs[topic]
 		own, read := reported[topic]
@@ -310,7 +313,7 @@ func (r *pollState) configsFromZooKeeper(ctx context.Context, topics []string) (
 		case !read:
 			c.damaged = true
 		case !hasOwn:
-			c.minISR = r.reader.cfg.Kafka.MinInsyncReplicas
+			c.minISR = p.cfg.Kafka.MinInsyncReplicas
 		case c.minISR == 0:
 			c.damaged = true
 			faults = append(faults, cluster.Fault{
@@ -391,11 +394,11 @@ func parseRetention(values map[string]string, prefix string) cluster.Retention {
 }
 
 // isLocal reports whether a topic is known not to be in tiered storage.
-func (r *pollState) isLocal(n kafka.Node, topic string) bool {
-	if c := r.reader.configs[topic]; c.saysIfTiered {
+func (p *Reader) isLocal(n kafka.Node, topic string) bool {
+	if c := p.configs[topic]; c.saysIfTiered {
 		return !c.settings.IsTiered()
 	}
-	release := r.reader.brokers.Identity(n).Release
+	release := p.brokers.Identity(n).Release
 	return release != "" && cluster.OlderRelease(release, firstTieredRelease)
 }
 

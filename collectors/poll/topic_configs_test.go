@@ -107,7 +107,7 @@ func TestMinISRRefreshesOldestFirst(t *testing.T) {
 			p.configs[name] = topicConfig{minISR: 1, read: time.Now().Add(-time.Duration(i) * time.Second)}
 		}
 		time.Sleep(2 * maxConfigAge)
-		due := (&pollState{reader: p.Reader}).topicsToRefresh(metadata, time.Now())
+		due := p.topicsToRefresh(metadata, time.Now())
 		if len(due) != configsBatch || due[0] != fmt.Sprintf("t%04d", configsBatch) || slices.Contains(due, "t0000") {
 			t.Errorf("got %d topics, the first is %s", len(due), due[0])
 		}

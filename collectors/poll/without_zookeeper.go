@@ -31,7 +31,7 @@ func savedRegistry(saved Memory) lastRegistry {
 // answers as if it were active.
 func (r *pollState) readWithoutZooKeeper(ctx context.Context) {
 	if metadata, ok := r.Metadata.Get(); ok {
-		r.reader.lastRegistry = lastRegistry{topics: metadata, controller: r.lastController()}
+		r.reader.lastRegistry = lastRegistry{topics: metadata, controller: lastController(r.prev)}
 		return
 	}
 	if !r.usesRegistry {
@@ -45,7 +45,7 @@ func (r *pollState) readWithoutZooKeeper(ctx context.Context) {
 				break
 			}
 			v := &brokerMetadata{node: n, identity: r.reader.brokers.Identity(n)}
-			if r.fetchOwnMetadata(ctx, v) == nil && r.mayBeOwnCluster(v.metadata) {
+			if r.reader.fetchOwnMetadata(ctx, r.prev, v) == nil && r.reader.mayBeOwnCluster(v.metadata) {
 				r.applyWithoutZooKeeper(v)
 				break
 			}
@@ -58,8 +58,8 @@ func (r *pollState) readWithoutZooKeeper(ctx context.Context) {
 	})
 }
 
-func (r *pollState) mayBeOwnCluster(m *kafka.Metadata) bool {
-	return m.ClusterID == "" || r.reader.clusterID == "" || m.ClusterID == r.reader.clusterID
+func (p *Reader) mayBeOwnCluster(m *kafka.Metadata) bool {
+	return m.ClusterID == "" || p.clusterID == "" || m.ClusterID == p.clusterID
 }
 
 func (r *pollState) applyWithoutZooKeeper(v *brokerMetadata) {

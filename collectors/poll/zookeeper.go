@@ -255,7 +255,7 @@ func (r *pollState) controllerMetadata(ctx context.Context, brokers *zookeeper.B
 	if !ok {
 		return nil, fmt.Errorf("controller (broker %d) does not answer", controller.ID)
 	}
-	response, err := r.fetchMetadata(ctx, n)
+	response, err := r.reader.fetchMetadata(ctx, r.prev, n)
 	if err != nil {
 		return nil, err
 	}
@@ -268,6 +268,6 @@ func (r *pollState) controllerMetadata(ctx context.Context, brokers *zookeeper.B
 	if known, _ := r.prev.Metadata.Get(); activity.IsOlder(response.metadata.TopicMetadata, known) {
 		return nil, errMetadataBehind
 	}
-	r.addMoves(response.metadata.TopicMetadata, response.moves)
+	r.reader.addMoves(response.metadata.TopicMetadata, response.moves)
 	return response.metadata.TopicMetadata, response.controllerErr
 }
