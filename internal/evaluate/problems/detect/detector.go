@@ -35,7 +35,7 @@ type Detector struct {
 	Before   *alertstate.Tracker
 
 	// Impacts contains the partitions and groups that each fault affects.
-	Impacts *impacts
+	Impacts *Impacts
 	// Brokers is the number of brokers that have replicas and are expected to run, and Down lists those that are down.
 	Brokers int
 	Down    []int32

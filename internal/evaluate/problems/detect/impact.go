@@ -12,8 +12,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
-// impact contains the partitions and groups that are affected by one cause, such as a broker that is down.
-type impact struct {
+// Impact contains the partitions and groups that are affected by one cause, such as a broker that is down.
+type Impact struct {
 	Offline         cluster.Names
 	Unreachable     cluster.Names
 	UnderMinISR     cluster.Names
@@ -33,7 +33,7 @@ type impact struct {
 }
 
 // effects returns the effects, the most important first.
-func (i *impact) effects() (all []cluster.Effect) {
+func (i *Impact) effects() (all []cluster.Effect) {
 	add := func(list cluster.EffectList, names cluster.Names, format, subject string) {
 		if names.Count > 0 {
 			all = append(all, cluster.Listed(list, names.Effect(format, subject)))
@@ -57,13 +57,13 @@ func (i *impact) effects() (all []cluster.Effect) {
 }
 
 // HasOffline reports whether partitions have no leader.
-func (i *impact) HasOffline() bool { return i.Offline.Count > 0 }
+func (i *Impact) HasOffline() bool { return i.Offline.Count > 0 }
 
 // IsCritical reports whether clients are affected.
-func (i *impact) IsCritical() bool { return i.Offline.Count+i.UnderMinISR.Count > 0 }
+func (i *Impact) IsCritical() bool { return i.Offline.Count+i.UnderMinISR.Count > 0 }
 
 // Size returns the number of affected partitions, to sort problems of the same kind.
-func (i *impact) Size() int {
+func (i *Impact) Size() int {
 	return i.Offline.Count + i.UnderMinISR.Count + i.Unreachable.Count + i.UnderReplicated.Count
 }
 
@@ -97,15 +97,15 @@ func (c *circumstances) equal(other *circumstances) bool {
 	return maps.Equal(c.DownTogether, other.DownTogether) && slices.Equal(c.announced, other.announced) && c.brokerDown == other.brokerDown
 }
 
-// impacts assigns every unhealthy partition to its causes, which are the keys of problems. A partition without a leader
+// Impacts assigns every unhealthy partition to its causes, which are the keys of problems. A partition without a leader
 // counts only as offline.
-type impacts struct {
+type Impacts struct {
 	circumstances
 	snapshot   *cluster.Snapshot
 	accepted   config.Risks
 	configured *alertstate.Tracker
 	registered map[int32]bool
-	byCause    map[cluster.ProblemKey]*impact
+	byCause    map[cluster.ProblemKey]*Impact
 	// Outages contains the partitions that are offline or below their minimum ISR.
 	Outages map[cluster.PartitionName]Outage
 	// Groups contains the outages that each group depends on, one for each alert, cause and start.
@@ -129,15 +129,15 @@ func (d *Detector) findImpacts() {
 	}
 }
 
-func (d *Detector) newImpacts(c circumstances) *impacts {
+func (d *Detector) newImpacts(c circumstances) *Impacts {
 	s := d.Snapshot
-	i := &impacts{
+	i := &Impacts{
 		circumstances:  c,
 		snapshot:       s,
 		accepted:       d.accepted,
 		configured:     d.configured,
 		registered:     s.RegisteredBrokers(),
-		byCause:        map[cluster.ProblemKey]*impact{},
+		byCause:        map[cluster.ProblemKey]*Impact{},
 		Outages:        map[cluster.PartitionName]Outage{},
 		Groups:         map[string][]Outage{},
 		offline:        map[alertstate.Culprit]alertstate.OfflineReplicas{},
@@ -166,16 +166,16 @@ func (d *Detector) newImpacts(c circumstances) *impacts {
 }
 
 // Of returns the impact of a cause, which is empty until something is added.
-func (i *impacts) Of(cause cluster.ProblemKey) *impact {
+func (i *Impacts) Of(cause cluster.ProblemKey) *Impact {
 	found := i.byCause[cause]
 	if found == nil {
-		found = &impact{stale: map[int32]bool{}, shares: map[share]*cluster.Names{}}
+		found = &Impact{stale: map[int32]bool{}, shares: map[share]*cluster.Names{}}
 		i.byCause[cause] = found
 	}
 	return found
 }
 
-func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
+func (i *Impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	health := p.Health(cmp.Or(t.MinISROf(p), min(t.LastMinISR, len(p.Replicas))), i.registered)
 	switch health {
 	case cluster.PartitionOffline:
@@ -240,7 +240,7 @@ func CompleteReplicas(p *cluster.Partition) []int32 {
 }
 
 // addOffline adds a partition without a leader. The causes are the brokers that could lead it.
-func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
+func (i *Impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 	name := cluster.NameOf(t, p)
 	electable := CompleteReplicas(p)
 	causes := i.appendCauses(nil, p, electable, cluster.KeyOffline)
@@ -291,7 +291,7 @@ func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 
 // isAcceptedOutage reports whether a partition is offline only because its single replica is restarting, and the
 // configuration accepts that.
-func (i *impacts) isAcceptedOutage(t *cluster.Topic, p *cluster.Partition) bool {
+func (i *Impacts) isAcceptedOutage(t *cluster.Topic, p *cluster.Partition) bool {
 	s := i.snapshot
 	if len(p.Replicas) != 1 || i.brokerDown.Disabled || !i.accepted.Accepts(string(cluster.RiskBrokerLoss), t.Name) {
 		return false
@@ -309,7 +309,7 @@ func (i *impacts) isAcceptedOutage(t *cluster.Topic, p *cluster.Partition) bool 
 
 // isAcceptedMaintenance reports whether a partition fails only because of brokers in maintenance, and the configuration
 // accepts that.
-func (i *impacts) isAcceptedMaintenance(t *cluster.Topic, p *cluster.Partition) bool {
+func (i *Impacts) isAcceptedMaintenance(t *cluster.Topic, p *cluster.Partition) bool {
 	lost := cluster.LostReplicas(t, p, i.registered)
 	isUnexpected := func(id int32) bool { return !slices.Contains(i.announced, cluster.NodeName(id)) }
 	return !slices.ContainsFunc(lost, isUnexpected) && cluster.AcceptsLoss(i.snapshot, t.Name, lost)
@@ -317,7 +317,7 @@ func (i *impacts) isAcceptedMaintenance(t *cluster.Topic, p *cluster.Partition) 
 
 // appendCauses appends the problems that make the replicas unavailable to causes, which must be empty. If no replica
 // has a fault, it appends the key given as otherwise.
-func (i *impacts) appendCauses(causes []cluster.ProblemKey, p *cluster.Partition, replicas []int32, otherwise cluster.ProblemKey) []cluster.ProblemKey {
+func (i *Impacts) appendCauses(causes []cluster.ProblemKey, p *cluster.Partition, replicas []int32, otherwise cluster.ProblemKey) []cluster.ProblemKey {
 	for _, id := range replicas {
 		if cause, _ := i.faultOf(p, id); cause.Kind != "" && !slices.Contains(causes, cause) {
 			causes = append(causes, cause)
@@ -331,7 +331,7 @@ func (i *impacts) appendCauses(causes []cluster.ProblemKey, p *cluster.Partition
 
 // faultOf returns the problem that makes a replica unavailable, or a zero key. The fault is the broker's own kind of
 // problem. It is empty if the replica is only out of sync.
-func (i *impacts) faultOf(p *cluster.Partition, id int32) (cause cluster.ProblemKey, fault cluster.ProblemKind) {
+func (i *Impacts) faultOf(p *cluster.Partition, id int32) (cause cluster.ProblemKey, fault cluster.ProblemKind) {
 	switch b := i.snapshot.Broker(id); {
 	case i.DownTogether[id]:
 		return cluster.KeyBrokersDown, cluster.KindBroker
@@ -349,7 +349,7 @@ func (i *impacts) faultOf(p *cluster.Partition, id int32) (cause cluster.Problem
 
 // lagsUnexpectedly reports whether a replica has a leader to fetch from, and is out of sync although it is not new and
 // its broker is not being restarted.
-func (i *impacts) lagsUnexpectedly(p *cluster.Partition, id int32) bool {
+func (i *Impacts) lagsUnexpectedly(p *cluster.Partition, id int32) bool {
 	s := i.snapshot
 	isRestarting := s.Summary.Load(id).ShuttingDown || s.History.CatchingUp[id]
 	return i.registered[p.Leader] && !isRestarting && slices.Contains(p.MissingReplicas(), id)

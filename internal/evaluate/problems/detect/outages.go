@@ -45,7 +45,7 @@ func dependencies(g *cluster.Group, offsetsTopic *cluster.Topic) iter.Seq[cluste
 // addUncontrolled adds the outages of a cluster whose ISRs are unknown. A partition counts if most of its replicas do
 // not respond. When the brokers are also the controllers, losing most of them leaves no controller to mark partitions
 // as offline.
-func (i *impacts) addUncontrolled(metadata *cluster.TopicMetadata) {
+func (i *Impacts) addUncontrolled(metadata *cluster.TopicMetadata) {
 	causes := []cluster.ProblemKey{cluster.KeyController}
 	start := i.StartOf(alert.NoController, alertstate.Culprit{Name: cluster.KeyController.String()})
 	for t, p := range metadata.Partitions() {
@@ -63,7 +63,7 @@ func (i *impacts) addUncontrolled(metadata *cluster.TopicMetadata) {
 }
 
 // addGroups adds the groups that depend on an outage.
-func (i *impacts) addGroups(offsetsTopic *cluster.Topic) {
+func (i *Impacts) addGroups(offsetsTopic *cluster.Topic) {
 	groups, ok := i.snapshot.Groups.Get()
 	if !ok || len(i.Outages) == 0 {
 		return

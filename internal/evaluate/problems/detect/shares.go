@@ -21,9 +21,9 @@ func (d *Detector) outageCulprits(cause cluster.ProblemKey, name string) (all []
 		if s.alert.Name != name || partitions.Count == 0 {
 			continue
 		}
-		own := impact{UnderMinISR: *partitions}
+		own := Impact{UnderMinISR: *partitions}
 		if s.alert == alert.Offline {
-			own = impact{Offline: *partitions}
+			own = Impact{Offline: *partitions}
 		}
 		all = append(all, alertstate.Observation{Culprit: s.culprit, Effect: own.effects()[0], Partitions: partitions.Count})
 	}
@@ -32,7 +32,7 @@ func (d *Detector) outageCulprits(cause cluster.ProblemKey, name string) (all []
 
 // Laggard returns the broker that a lagging link counts for. A follower that an alert has reported stays the
 // culprit, or its old lag would look new whenever its leader is blamed.
-func (i *impacts) Laggard(a *alert.Alert, link cluster.Link) int32 {
+func (i *Impacts) Laggard(a *alert.Alert, link cluster.Link) int32 {
 	isReported := func(a *alert.Alert) bool {
 		return i.configured.IsReported(a, BrokerCulprit(link.Follower, ""))
 	}
@@ -43,7 +43,7 @@ func (i *impacts) Laggard(a *alert.Alert, link cluster.Link) int32 {
 }
 
 // StartOf returns since when a culprit of this poll has been causing an alert's condition.
-func (i *impacts) StartOf(a *alert.Alert, c alertstate.Culprit) time.Time {
+func (i *Impacts) StartOf(a *alert.Alert, c alertstate.Culprit) time.Time {
 	return cmp.Or(i.configured.Start(a, c), i.snapshot.Finished)
 }
 
@@ -61,7 +61,7 @@ type brokerShares struct {
 	partitions []*cluster.Names
 }
 
-func (i *impacts) findShares(f brokerFault) brokerShares {
+func (i *Impacts) findShares(f brokerFault) brokerShares {
 	found := brokerShares{start: i.StartOf(f.alert, BrokerCulprit(f.broker, ""))}
 	for _, c := range i.findCulprits(f) {
 		found.partitions = append(found.partitions, i.shareOf(f.cause, share{f.alert, c}))
@@ -71,7 +71,7 @@ func (i *impacts) findShares(f brokerFault) brokerShares {
 
 // addOutage records an outage, and blames it on the brokers whose replicas it lacks. The outage starts when the last of
 // these brokers failed.
-func (i *impacts) addOutage(o Outage, p *cluster.Partition, lacking []int32, isAccepted bool) {
+func (i *Impacts) addOutage(o Outage, p *cluster.Partition, lacking []int32, isAccepted bool) {
 	blamed := make([]*cluster.Names, 0, 8)
 	for _, id := range lacking {
 		cause, fault := i.faultOf(p, id)
@@ -103,7 +103,7 @@ func (i *impacts) addOutage(o Outage, p *cluster.Partition, lacking []int32, isA
 }
 
 // findCulprits returns a broker with and without its fault. Each failed log directory is a fault of its own.
-func (i *impacts) findCulprits(f brokerFault) []alertstate.Culprit {
+func (i *Impacts) findCulprits(f brokerFault) []alertstate.Culprit {
 	all := slices.Compact([]alertstate.Culprit{BrokerCulprit(f.broker, ""), BrokerCulprit(f.broker, f.fault)})
 	if f.fault != cluster.KindLogDir {
 		return all
@@ -129,7 +129,7 @@ func (d *Detector) HasLaterOutage(b *cluster.Broker) bool {
 	return false
 }
 
-func (i *impacts) shareOf(cause cluster.ProblemKey, s share) *cluster.Names {
+func (i *Impacts) shareOf(cause cluster.ProblemKey, s share) *cluster.Names {
 	shares := i.Of(cause).shares
 	if shares[s] == nil {
 		shares[s] = &cluster.Names{}
