@@ -136,7 +136,7 @@ alerts: {evaluate: true}
 
 	must(t, c.ZooKeeper(1).Kill())
 	must(t, c.ZooKeeper(2).Kill())
-	l.waitForText("ZooKeeper has no quorum", "unknown", "Last known values")
+	l.waitForText("ZooKeeper has no quorum", "unknown", "was 3 at ")
 	l.phone.checkFirstScreen("critical")
 	if text := evaluate[string](l.wide, "document.getElementById('brokers').innerText"); strings.Contains(text, "yes") {
 		t.Errorf("brokers can be restarted although nothing is known about them:\n%s", text)
