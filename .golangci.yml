@@ -1,6 +1,6 @@
 version: "2"
 run:
-  build-tags: [cluster, verify]
+  build-tags: [cluster, simulation, verify]
 linters:
   default: standard
   enable:

@@ -1,8 +1,8 @@
 # make demo     a real cluster on this machine, watched by evenkeel: start here; KAFKA=4.4.0 shows KRaft
 # make test     the tests that every change must pass: minutes
-# make simulations  the saved lives, weeks and alert scenes
-# make race     the concurrent packages and the binary, with the race detector
-# make verify   the release check; PARTS="faults alerts" runs other parts, FULL=1 all parts on all releases
+# make simulations  the long tests on a fake clock: saved lives, weeks, alert scenes and dashboard panels
+# make race     the concurrent packages, and the binary on more real clusters, with the race detector
+# make verify   the release check; PARTS="brokers report" runs other parts, FULL=1 all parts on all releases
 #
 # make build    bin/evenkeel
 # make simulate SEEDS=1-200  random lives of a simulated cluster
@@ -27,6 +27,8 @@ KAFKA_RELEASES := $(sort $(patsubst test/testbed/poms/kafka-%.xml,%,$(wildcard t
 FUZZTIME ?= 10000x
 SOAK ?= 2h
 SEEDS ?= 1-200
+# These are all build tags of the tests. .golangci.yml lists them as well.
+TAGS := cluster simulation verify
 
 # On macOS, the default is too long for the path of a Unix socket.
 ifeq ($(shell uname),Darwin)
@@ -59,13 +61,13 @@ verify:
 
 check:
 	@test -z "$$(gofmt -l .)" || { echo "gofmt -w these:"; gofmt -l .; exit 1; }
-	go vet -tags 'cluster verify' ./...
+	go vet -tags '$(TAGS)' ./...
 
 # Every module, since the linter does not enter others.
 lint: check
 	@for module in . deploy/test dashboards/generate; do \
 		echo "go vet for macOS $$module"; \
-		GOOS=darwin GOARCH=arm64 go vet -C $$module -tags 'cluster verify' ./... || exit 1; \
+		GOOS=darwin GOARCH=arm64 go vet -C $$module -tags '$(TAGS)' ./... || exit 1; \
 		echo "golangci-lint $$module"; \
 		(cd $$module && go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run) || exit 1; \
 	done
@@ -76,7 +78,7 @@ bench:
 	go run ./test/bench/scale
 
 simulate:
-	@go test -c -o bin/lives ./test/lives
+	@go test -tags simulation -c -o bin/lives ./test/lives
 	@bin/lives -test.run '^TestSeeds$$' -test.timeout 0 -seeds $(SEEDS) $(if $(TRACE),-trace -shrink 0) | grep --line-buffered -vE '^(PASS|FAIL|--- FAIL)' | tee bin/lives.log
 	@tail -n 1 bin/lives.log | grep -q '^\([0-9][0-9]*\) of \1 seeds hold$$'
 
@@ -101,7 +103,7 @@ pictures:
 	npm install --prefix dashboards/preview --no-audit --no-fund --no-package-lock
 	rm -rf bin/recording bin/pictures
 	mkdir -p bin/recording
-	go test -count 1 ./test/pictures -output "$(CURDIR)/bin/recording"
+	go test -tags simulation -count 1 ./test/pictures -output "$(CURDIR)/bin/recording"
 	node dashboards/preview/preview.mjs bin/recording bin/pictures
 	for picture in docs/images/*.png; do cp bin/pictures/$${picture##*/} docs/images || exit 1; done
 

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/metricstest"
 )
@@ -87,28 +86,6 @@ func TestUnlistedGroupsLimit(t *testing.T) {
 		p.poll(t)
 		if n := len(p.groups); n != maxKnownGroups {
 			t.Errorf("%d groups are cached", n)
-		}
-	})
-}
-
-// Brokers up to Kafka 0.10.1 forget groups that only joined, and do not list groups without members.
-func TestShortLivedGroups(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		f := newFake()
-		p := poller(t, f)
-		f.described = map[string]kafka.DescribedGroup{}
-		f.commits = map[string][]cluster.GroupOffsets{"payments": f.commits["g"]}
-		for i := range maxUnlistedGroups + 1 {
-			name := fmt.Sprintf("console-consumer-%05d", i)
-			f.groups[1] = []string{name, "payments"}
-			f.described["1 "+name] = kafka.DescribedGroup{State: "PreparingRebalance", Members: 1}
-			p.poll(t)
-		}
-		f.groups[1] = nil
-		p.poll(t)
-		s := p.poll(t)
-		if got := groupNames(s); !slices.Equal(got, []string{"payments"}) || len(p.groups) != 1 {
-			t.Errorf("got groups %q, %d are remembered", got, len(p.groups))
 		}
 	})
 }

@@ -64,9 +64,6 @@ type expectedAlert struct {
 // tolerance is how much earlier or later than in the case an alert may start or end.
 const tolerance = 15 * time.Minute
 
-// TestWeeks plays short cases, with restarts of evenkeel at random times.
-func TestWeeks(t *testing.T) { playCases(t, "testdata/weeks/*.yaml") }
-
 // TestFolder plays the cases in the folder $CASES.
 func TestFolder(t *testing.T) {
 	if os.Getenv("CASES") == "" {

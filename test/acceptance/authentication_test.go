@@ -17,6 +17,7 @@ import (
 // TestAuthentication monitors one cluster under several names, each with other credentials. Valid
 // credentials must return all metrics, and invalid ones a helpful error.
 func TestAuthentication(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{

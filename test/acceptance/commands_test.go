@@ -96,6 +96,7 @@ func TestUsageErrors(t *testing.T) {
 // TestCheckReloadAndState runs `check` with a healthy, a degraded, and a stopped cluster, reloads
 // the configuration by signal and by HTTP, and restarts evenkeel with a state file.
 func TestCheckReloadAndState(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	c := testbed.StartT(t, testbed.Spec{ZooKeepers: 1})
 	must(t, c.CreateTopic(t.Context(), "test", assignment))
@@ -287,6 +288,7 @@ func TestManPage(t *testing.T) {
 
 // TestStatusPage checks that the status page in a browser shows a failed broker without a reload.
 func TestStatusPage(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{ZooKeepers: 1})

@@ -14,6 +14,7 @@ import (
 // TestConsumerGroupsOldestRelease compares the metrics of every type of consumer group with the
 // output of the release's own tools.
 func TestConsumerGroupsOldestRelease(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	testConsumerGroups(t, "0.9.0.1")
 }

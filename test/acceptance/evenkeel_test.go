@@ -51,10 +51,19 @@ func installBinary() error {
 	if *prebuilt != "" {
 		return os.Symlink(*prebuilt, binary)
 	}
-	build := exec.Command("go", "build", "-o", binary, "../..")
+	// The linker is much faster without debug information, which stack traces do not need.
+	build := exec.Command("go", "build", "-ldflags=-w", "-o", binary, "../..")
 	build.Stdout = os.Stderr
 	build.Stderr = os.Stderr
 	return build.Run()
+}
+
+// skipIfShort leaves a test to make race, so that make test starts only a few clusters.
+func skipIfShort(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("make race runs this")
+	}
 }
 
 // pollTimeout is evenkeel's timeout unless a test needs polls that time out. The first stage of a poll gets half of it.

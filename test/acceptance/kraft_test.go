@@ -14,6 +14,7 @@ import (
 
 // TestBrokerRestartKRaft covers the newest release.
 func TestBrokerRestartKRaft(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	testBrokerRestartKRaft(t, "4.4.0", "fenced")
 }

@@ -26,6 +26,9 @@ func TestPreferredLeaderElection(t *testing.T) {
 	t.Parallel()
 	for _, spec := range []testbed.Spec{{Kafka: "0.9.0.1", ZooKeepers: 1}, {Kafka: "4.4.0", Brokers: 2, Controllers: 1}} {
 		t.Run(spec.Kafka, func(t *testing.T) {
+			if spec.ZooKeepers > 0 {
+				skipIfShort(t)
+			}
 			t.Parallel()
 			testPreferredLeaderElection(t, spec)
 		})

@@ -43,6 +43,7 @@ func mode(z *testbed.Server, mode string) string {
 // TestZooKeeperFailures kills the leader of the ensemble, and then enough servers to lose the
 // quorum.
 func TestZooKeeperFailures(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{})
@@ -187,6 +188,7 @@ func (p *program) waitForPolls(n float64) {
 
 // TestFrozenBrokerBeforeSessionTimeout checks a broker that is registered but does not respond.
 func TestFrozenBrokerBeforeSessionTimeout(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	c := testbed.StartT(t, testbed.Spec{ZooKeepers: 1, SessionTimeout: 5 * time.Minute})
 	must(t, c.CreateTopic(t.Context(), "test", assignment))

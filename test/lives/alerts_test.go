@@ -107,8 +107,13 @@ func TestEveryAlertIsDemanded(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !strings.Contains(string(source), "func "+other.test+"(") || !strings.Contains(string(source), alert) {
-			t.Errorf("%s lacks %s, or does not name %s", other.file, other.test, alert)
+		if !strings.Contains(string(source), alert) {
+			t.Errorf("%s does not name %s", other.file, alert)
+		}
+		// A simulation has a build tag, so it may be in a file of its own, beside the scenes that it plays.
+		simulation, _ := os.ReadFile(filepath.Join("../..", strings.TrimSuffix(other.file, "_test.go")+"_simulation_test.go"))
+		if !strings.Contains(string(source)+string(simulation), "func "+other.test+"(") {
+			t.Errorf("%s lacks %s", other.file, other.test)
 		}
 	}
 }

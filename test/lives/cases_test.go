@@ -1,11 +1,9 @@
 package lives
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -64,24 +62,6 @@ func (c savedCase) judge(v *violation) error {
 		return fmt.Errorf("%w than %q: %s", errOtherViolation, c.expectedKind, v)
 	default:
 		return nil
-	}
-}
-
-// TestCases plays the steps that once broke an invariant, or still do. $CASES names another folder to play.
-func TestCases(t *testing.T) {
-	pattern := filepath.Join(cmp.Or(os.Getenv("CASES"), "testdata"), "*.txt")
-	files, err := filepath.Glob(pattern)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(files) == 0 {
-		t.Fatalf("no case matches %s: CASES must be an absolute path, or relative to test/lives", pattern)
-	}
-	for _, file := range files {
-		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
-			t.Parallel()
-			playCase(t, file)
-		})
 	}
 }
 

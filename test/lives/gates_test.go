@@ -109,16 +109,6 @@ var gatedFaults = []gatedFault{
 	},
 }
 
-// TestOverridesKeepGates tries one override for each fault. TestAllOverridesKeepGates tries the others.
-func TestOverridesKeepGates(t *testing.T) {
-	for _, f := range gatedFaults {
-		t.Run(f.alert, func(t *testing.T) {
-			t.Parallel()
-			f.play(t, f.override)
-		})
-	}
-}
-
 // play checks that the fault forbids what it should, while evenkeel runs and after a restart. It returns evenkeel's
 // decisions until some time after the end of an intermittent fault.
 func (f gatedFault) play(t *testing.T, override string) (decisions []string) {

@@ -3,12 +3,9 @@
 package lives
 
 import (
-	"context"
 	"flag"
 	"fmt"
-	"maps"
 	"runtime"
-	"runtime/pprof"
 	"slices"
 	"strconv"
 	"strings"
@@ -34,46 +31,6 @@ func TestMain(m *testing.M) {
 	ballast := make([]byte, 512<<20)
 	m.Run()
 	runtime.KeepAlive(ballast)
-}
-
-// TestSeeds plays random lives, as many at a time as there are cores.
-func TestSeeds(t *testing.T) {
-	from, to, err := parseSeeds(*seeds)
-	if err != nil {
-		t.Fatal(err)
-	}
-	// If evenkeel panics in a goroutine of its own, the stack trace shows the seed as a label.
-	t.Setenv("GODEBUG", "tracebacklabels=1")
-	next := make(chan uint64)
-	results := &results{t: t, repairs: map[string]int{}, demands: map[string]int{}, explanations: map[string]int{}}
-	var workers sync.WaitGroup
-	for range runtime.GOMAXPROCS(0) {
-		workers.Go(func() {
-			for seed := range next {
-				pprof.Do(t.Context(), pprof.Labels("seed", fmt.Sprint(seed)), func(context.Context) { results.play(seed) })
-			}
-		})
-	}
-	played := 0
-	for seed := from; seed <= to; seed++ {
-		if strings.Contains(generate(seed).String(), *with) {
-			next <- seed
-			played++
-		}
-	}
-	close(next)
-	workers.Wait()
-	for _, finding := range values["FINDING"] {
-		fmt.Printf("repairs of %s: %d\n", finding, results.repairs[finding])
-	}
-	for _, alert := range slices.Sorted(maps.Keys(results.demands)) {
-		fmt.Printf("seeds that demand %s: %d\n", alert, results.demands[alert])
-	}
-	for _, what := range slices.Sorted(maps.Keys(results.explanations)) {
-		fmt.Printf("seeds that check %s: %d\n", what, results.explanations[what])
-	}
-	fmt.Printf("polls compared with and without announcements: %d\n", results.comparedPolls)
-	fmt.Printf("%d of %d seeds hold\n", played-results.failed, played)
 }
 
 func parseSeeds(text string) (from, to uint64, err error) {

@@ -91,28 +91,6 @@ var (
 	}
 )
 
-// TestSecondFailure plays each new fault beside each standing fault, whose alerts are silenced. It compares the
-// notifications with those of a twin life that has only the new fault.
-func TestSecondFailure(t *testing.T) {
-	for i, later := range pairedFaults {
-		t.Run(later.name, func(t *testing.T) {
-			t.Parallel()
-			twins := map[string]aftermath{}
-			for _, p := range pairsWith(i) {
-				t.Run("beside "+p.standing.name+" in "+p.release, func(t *testing.T) {
-					if _, isPlayed := twins[p.release]; !isPlayed {
-						twins[p.release] = p.playTwin(t)
-					}
-					p.play(t, twins[p.release])
-					if p.isPlayedInFull() {
-						p.playWithReleasedRules(t, twins[p.release])
-					}
-				})
-			}
-		})
-	}
-}
-
 type faultPair struct {
 	standing pairedFault
 	later    pairedFault
@@ -179,25 +157,6 @@ func (p faultPair) playWithReleasedRules(t *testing.T, twin aftermath) {
 		got := l.playFault(p.later, newZone)
 		l.expectNotification(got, "warning", twin.sent[0].at.Sub(twin.began)+p.later.unseenFor)
 	})
-}
-
-// TestStandingFaultIsNoNews checks that a fault does not notify again once its alerts are silenced. So the
-// notifications in TestSecondFailure are those of the new fault.
-func TestStandingFaultIsNoNews(t *testing.T) {
-	for i, f := range pairedFaults {
-		t.Run(f.name, func(t *testing.T) {
-			t.Parallel()
-			onZonedCluster(t, cmp.Or(f.release, []string{"2.8", "4.4"}[i%2]), "", func(l *life) {
-				if got := l.playFault(f, standingZone); got.pages() > 1 {
-					l.violate("too many pages", "%v", got.sent)
-				}
-				l.expectNoNews("restart evenkeel; wait 3m; kill and start evenkeel; wait 3m", nil)
-				l.expectNoNews("place a partition of TOPIC like the first; place a partition of SINGLE like the first; wait 17m", standingZone)
-				l.expectNoNews("lose the state file; wait 17m", nil)
-				l.expectQuietRecovery(f.undo+"; wait 7m", standingZone)
-			})
-		})
-	}
 }
 
 // onZonedCluster plays a life that checks only notifications. Without a folder of rule files, it uses the built-in rules.

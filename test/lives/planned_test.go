@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
-	"testing"
 	"testing/synctest"
 	"time"
 
@@ -165,26 +164,6 @@ var mishaps = []struct{ name, steps, alert string }{
 
 func crashOf(id string) string {
 	return "kill broker " + id + "; wait 3m; start broker " + id + "; wait 2m; "
-}
-
-// TestMishapsAlert checks that the truth demands an alert for each mishap, although it follows a roll.
-func TestMishapsAlert(t *testing.T) {
-	for i, m := range mishaps {
-		t.Run(m.name, func(t *testing.T) {
-			t.Parallel()
-			const roll = "; restart the brokers in ascending order, 1 at a time, for 40s each; wait 3m; "
-			v, covered := play(t, scriptOf(t, "Kafka "+releases[i%len(releases)]+roll+m.steps))
-			if v != nil {
-				t.Fatal(v)
-			}
-			for alert := range covered.demanded {
-				if strings.HasSuffix(alert, m.alert) {
-					return
-				}
-			}
-			t.Errorf("the truth has demanded %v, want %s", covered.demanded, m.alert)
-		})
-	}
 }
 
 // longJob takes too long for an orderly restart.

@@ -80,21 +80,6 @@ func newStaggeredOutage(seed uint64) staggeredOutage {
 	return o
 }
 
-// TestRecoveries follows outages to their end. A receding outage never pages, a returning quorum pages at most once,
-// a page is firing while clients suffer, and no alert is left.
-func TestRecoveries(t *testing.T) {
-	from, to, err := parseSeeds(*outageSeeds)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for seed := from; seed <= to; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			t.Parallel()
-			synctest.Test(t, newStaggeredOutage(seed).play)
-		})
-	}
-}
-
 func (o staggeredOutage) play(t *testing.T) {
 	l := newLife(t, script{release: o.release})
 	defer l.stopInstances()

@@ -1,3 +1,5 @@
+//go:build simulation || race
+
 // Package pictures plays the morning that the pictures in the documentation show, on simulated clusters that the real
 // evenkeel watches. It is a test because only tests have a fake clock. dashboards/preview draws what it records.
 // TestSignals checks the panels with a smaller recording.

@@ -1,3 +1,5 @@
+//go:build simulation || race
+
 package pictures
 
 import (
