@@ -104,7 +104,7 @@ func importablePackages(t *testing.T) []string {
 	t.Helper()
 	// Go does not see what a subprocess reads. Listing the directories makes a change invalidate the cached result.
 	err := filepath.WalkDir("..", func(_ string, entry fs.DirEntry, err error) error {
-		if err == nil && entry.IsDir() && slices.Contains([]string{".git", "bin", "node_modules"}, entry.Name()) {
+		if err == nil && isIgnoredDir(entry) {
 			return fs.SkipDir
 		}
 		return err

@@ -17,37 +17,39 @@ import (
 
 // selection is a command in scripts/verify.sh that runs tests.
 type selection struct {
-	part string
-	dir  string
-	run  *regexp.Regexp
+	suite string
+	dir   string
+	run   *regexp.Regexp
 }
 
 var (
-	partBranch   = regexp.MustCompile(`(?ms)^\t(\w+)\)(.*?);;`)
+	suiteBranch  = regexp.MustCompile(`(?ms)^\t(\w+/\w+)\)(.*?);;`)
 	testsCommand = regexp.MustCompile(`\btests \./(\S+) '([^']+)'`)
-	partList     = regexp.MustCompile(`(?m)^(\w+)="([a-z ]+)"$`)
+	suiteList    = regexp.MustCompile(`(?m)^(\w+)="([a-z/\s]+)"$`)
+	raceCommand  = regexp.MustCompile(`run -tags cluster -race (?:.*\\\n)*.*`)
 )
 
-// readParts returns the selections of scripts/verify.sh, and the parts that read the docs. It checks that each part
-// is scheduled once.
-func readParts(t *testing.T) (selections []selection, docsReaders []string) {
+// readSuites returns the selections of scripts/verify.sh, and the suites that read the docs. It checks that each
+// suite is scheduled once, and that its part is named after a folder.
+func readSuites(t *testing.T) (selections []selection, docsReaders []string) {
 	script, err := os.ReadFile("../scripts/verify.sh")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var defined, scheduled, releaseCheck []string
-	for _, branch := range partBranch.FindAllStringSubmatch(string(script), -1) {
+	var defined, scheduled, listed []string
+	for _, branch := range suiteBranch.FindAllStringSubmatch(string(script), -1) {
 		defined = append(defined, branch[1])
 		for _, command := range testsCommand.FindAllStringSubmatch(branch[2], -1) {
 			selections = append(selections, selection{branch[1], command[1], regexp.MustCompile(command[2])})
 		}
 	}
-	for _, list := range partList.FindAllStringSubmatch(string(script), -1) {
+	for _, list := range suiteList.FindAllStringSubmatch(string(script), -1) {
 		switch list[1] {
 		case "docs_readers":
 			docsReaders = strings.Fields(list[2])
-		case "release_check":
-			releaseCheck = strings.Fields(list[2])
+			listed = append(listed, docsReaders...)
+		case "release_check", "race_checked":
+			listed = append(listed, strings.Fields(list[2])...)
 		case "fleets", "offline", "idle", "crowded", "alone", "measurements":
 			scheduled = append(scheduled, strings.Fields(list[2])...)
 		}
@@ -55,11 +57,20 @@ func readParts(t *testing.T) (selections []selection, docsReaders []string) {
 	slices.Sort(defined)
 	slices.Sort(scheduled)
 	if !slices.Equal(defined, scheduled) {
-		t.Errorf("scripts/verify.sh defines the parts\n%v\nbut schedules\n%v", defined, scheduled)
+		t.Errorf("scripts/verify.sh defines the suites\n%v\nbut schedules\n%v", defined, scheduled)
 	}
-	for _, part := range releaseCheck {
-		if !slices.Contains(defined, part) {
-			t.Errorf("release_check in scripts/verify.sh has the unknown part %s", part)
+	for _, suite := range listed {
+		if !slices.Contains(defined, suite) {
+			t.Errorf("scripts/verify.sh lists the unknown suite %s", suite)
+		}
+	}
+	for _, suite := range defined {
+		part, _, _ := strings.Cut(suite, "/")
+		if !slices.ContainsFunc([]string{"..", "../internal", "../internal/evaluate/problems"}, func(parent string) bool {
+			_, err := os.Stat(filepath.Join(parent, part))
+			return err == nil
+		}) {
+			t.Errorf("the part of %s in scripts/verify.sh is not named after a folder", suite)
 		}
 	}
 	return selections, docsReaders
@@ -76,12 +87,15 @@ func readsDocs(file *ast.File) bool {
 	return false
 }
 
-// TestEveryTestIsRun checks that each test that make test does not run belongs to exactly one part
-// of make verify, and that the part is repeated if the docs that the test reads have changed.
+// TestEveryTestIsRun checks that each test that CI does not run belongs to exactly one suite
+// of make verify, and that the suite is repeated if the docs that the test reads have changed.
 func TestEveryTestIsRun(t *testing.T) {
-	selections, docsReaders := readParts(t)
+	selections, docsReaders := readSuites(t)
 	found := 0
-	err := fs.WalkDir(os.DirFS(".."), ".", func(path string, _ fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS(".."), ".", func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && isIgnoredDir(entry) {
+			return fs.SkipDir
+		}
 		if err != nil || !strings.HasSuffix(path, "_test.go") {
 			return err
 		}
@@ -89,7 +103,7 @@ func TestEveryTestIsRun(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		if !leftOut(t, file) {
+		if isRunByCI(t, path, file) {
 			return nil
 		}
 		for _, d := range file.Decls {
@@ -104,12 +118,12 @@ func TestEveryTestIsRun(t *testing.T) {
 					continue
 				}
 				n++
-				if readsDocs(file) && !slices.Contains(docsReaders, s.part) {
-					t.Errorf("%s reads the docs: add %s to docs_readers in scripts/verify.sh", path, s.part)
+				if readsDocs(file) && !slices.Contains(docsReaders, s.suite) {
+					t.Errorf("%s reads the docs: add %s to docs_readers in scripts/verify.sh", path, s.suite)
 				}
 			}
 			if n != 1 {
-				t.Errorf("%s: %s is in %d parts of scripts/verify.sh, want 1", path, f.Name.Name, n)
+				t.Errorf("%s: %s is in %d suites of scripts/verify.sh, want 1", path, f.Name.Name, n)
 			}
 		}
 		return nil
@@ -122,8 +136,44 @@ func TestEveryTestIsRun(t *testing.T) {
 	}
 }
 
-// leftOut reports whether make test does not compile the file.
-func leftOut(t *testing.T, file *ast.File) bool {
+// isIgnoredDir reports whether an entry is a directory without source files. Listing it would make Go repeat the
+// test after each commit or build.
+func isIgnoredDir(entry fs.DirEntry) bool {
+	return entry.IsDir() && slices.Contains([]string{".git", "bin", "dist", "node_modules"}, entry.Name())
+}
+
+// isRunByCI reports whether make test, make simulations or make race runs the tests of a file.
+func isRunByCI(t *testing.T, path string, file *ast.File) bool {
+	t.Helper()
+	expr := buildConstraint(t, file)
+	compilesWith := func(tag string) bool {
+		return expr.Eval(func(name string) bool { return name == tag || name == "linux" || name == "unix" })
+	}
+	switch dir := filepath.Dir(path); {
+	case expr == nil || compilesWith(""):
+		return true
+	case compilesWith("simulation"):
+		// scripts/test.sh finds the simulations by the start of this line.
+		return strings.HasPrefix(expr.String(), "simulation")
+	case compilesWith("cluster"):
+		return dir == "test/acceptance" || slices.Contains(racePackages(t), "./"+dir)
+	default:
+		return false
+	}
+}
+
+// racePackages returns the words of the command with which make race tests packages.
+func racePackages(t *testing.T) []string {
+	t.Helper()
+	script, err := os.ReadFile("../scripts/test.sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return strings.Fields(raceCommand.FindString(string(script)))
+}
+
+// buildConstraint returns nil if the file has no build constraint.
+func buildConstraint(t *testing.T, file *ast.File) constraint.Expr {
 	t.Helper()
 	for _, group := range file.Comments {
 		for _, c := range group.List {
@@ -134,8 +184,8 @@ func leftOut(t *testing.T, file *ast.File) bool {
 			if err != nil {
 				t.Fatal(err)
 			}
-			return !expr.Eval(func(tag string) bool { return tag != "verify" && tag != "windows" && tag != "darwin" })
+			return expr
 		}
 	}
-	return false
+	return nil
 }

@@ -12,7 +12,7 @@ const setImage = "--set=image.repository=registry.example.org/evenkeel"
 // server-side apply.
 func TestAPIServer(t *testing.T) {
 	if *tools == "" {
-		t.Skip("run make verify PARTS=kubernetes")
+		t.Skip("run make verify PARTS=deploy/kubernetes")
 	}
 	startControlPlane(t)
 	for _, version := range []string{"helm3", "helm4"} {
