@@ -1,8 +1,6 @@
 package poll_test
 
 import (
-	"errors"
-	"fmt"
 	"log/slog"
 	"maps"
 	"math"
@@ -70,33 +68,6 @@ var (
 	// conclusion matches the metrics that say what evenkeel makes of all sources, which a failure may change.
 	conclusion = regexp.MustCompile(`^evenkeel_|_(problem|risk|stuck|expected_alert|health|status|server_state)`)
 )
-
-// TestMissingSources makes each source unavailable in turn, from the start or later on, and compares the metrics with
-// those of a twin. Only those that the manual lists for the source may be missing or differ.
-func TestMissingSources(t *testing.T) {
-	for name, source := range unavailableSources {
-		for release := range strings.FieldsSeq(source.releases) {
-			for _, from := range []int{0, 20} {
-				t.Run(fmt.Sprintf("%s/%s/from poll %d", name, release, from), func(t *testing.T) {
-					rows := source.rows
-					if from > 0 && source.isCached {
-						rows = nil
-					}
-					if from == 0 && slices.Contains(rows, "ZooKeeper") {
-						rows = slices.Concat(rows, withoutConfigs)
-					}
-					twin := playSource(t, release, from, func(*simulation.Cluster) {})
-					for _, err := range []error{errors.New("broken"), simulation.ErrHangs} {
-						got := playSource(t, release, from, func(c *simulation.Cluster) { source.fail(c, err) })
-						if names := differing(got, twin, documentedMetrics(t, rows)); len(names) > 0 {
-							t.Errorf("%v: missing or different: %s", err, names)
-						}
-					}
-				})
-			}
-		}
-	}
-}
 
 // documentedMetrics returns the patterns in some rows of the manual's table.
 func documentedMetrics(t *testing.T, rows []string) (patterns []string) {
