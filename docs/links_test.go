@@ -78,6 +78,7 @@ var releasedLinks = []string{
 	"configuration.md#state-file",
 	"connecting.md#permissions",
 	"design.md",
+	"disks.md#hung-disks",
 	"formulas.md#loss-of-messages",
 	"formulas.md#probe",
 	"install.md#add-a-volume-to-a-running-installation",

@@ -71,7 +71,7 @@ var (
 
 // documentedMetrics returns the patterns in some rows of the manual's table.
 func documentedMetrics(t *testing.T, rows []string) (patterns []string) {
-	page, err := os.ReadFile("../../docs/troubleshooting.md")
+	page, err := os.ReadFile("../../docs/reference/statuses.md")
 	if err != nil {
 		t.Fatal(err)
 	}

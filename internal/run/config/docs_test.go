@@ -15,9 +15,13 @@ import (
 var yamlBlocks = regexp.MustCompile("(?s)```yaml\n(.*?)```")
 
 func TestDocumentedLogins(t *testing.T) {
-	data, err := os.ReadFile("../../../docs/connecting.md")
-	if err != nil {
-		t.Fatal(err)
+	var data []byte
+	for _, page := range []string{"connecting.md", "reference/connections.md"} {
+		text, err := os.ReadFile("../../../docs/" + page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		data = append(data, text...)
 	}
 	pemFiles := regexp.MustCompile(`\b(ca|cert|key)_file: /etc/[a-z0-9./-]+`)
 	files := regexp.MustCompile(`/etc/[a-z0-9./-]+`)
