@@ -1,4 +1,4 @@
-# Adds evenkeel to the pods of a Kafka StatefulSet; see docs/install.md. Adapt the lines with "change", then run:
+# Adds evenkeel to the pods of a Kafka StatefulSet; see docs/reference/kubernetes.md. Adapt the lines with "change", then run:
 #   kubectl patch statefulset kafka --patch-file=deploy/kubernetes-sidecar.yaml
 # This restarts the brokers.
 spec:
