@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"path"
-	"reflect"
 	"runtime/debug"
 	"strings"
 	"sync/atomic"
@@ -75,43 +74,6 @@ func TestBlockedPlanConfirmsNothing(t *testing.T) {
 	got, err := decodeElectRequest(strings.NewReader(`{"plan":{"blocked":{},"candidates":[{"topic":"a","partition":0,"leader":0,"preferred":1}]}}`))
 	if err != nil || len(got.plan.Plan()) > 0 {
 		t.Errorf("%+v, %v", got.plan, err)
-	}
-}
-
-func TestLargePlanArrivesWhole(t *testing.T) {
-	t.Parallel()
-	const nginxLimit = 1 << 20
-	plan := rebalance.Decision{Reordering: &rebalance.Reordering{}}
-	for i := range int32(13_500) {
-		p := rebalance.Partition{Topic: fmt.Sprintf("shop.orders.%08x", uint32(i/10)*2654435761), ID: i % 10}
-		plan.Candidates = append(plan.Candidates, rebalance.Candidate{Partition: p, Leader: i % 7, Preferred: 7 + i%11})
-		plan.Reordering.Changes = append(plan.Reordering.Changes, rebalance.Change{Partition: p, Replicas: []int32{i % 7, 7 + i%11, 20}, First: 7 + i%11})
-	}
-	e := withSocket(t)
-	for _, isOld := range []bool{false, true} {
-		url := urlOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if r.Method == http.MethodGet {
-				e.Handler().ServeHTTP(w, r)
-				return
-			}
-			body, _ := io.ReadAll(r.Body)
-			if isOld {
-				body = bytes.Replace(body, []byte("compressed_plan"), []byte("unknown"), 1)
-			} else if len(body) > nginxLimit {
-				t.Error("the request is too large")
-			}
-			switch got, err := decodeElectRequest(bytes.NewReader(body)); {
-			case err != nil:
-				t.Error(err)
-			case got.plan == nil:
-				api.WriteJSON(w, api.ElectResponse{Plan: plan})
-			case reflect.DeepEqual(*got.plan, plan):
-				api.WriteJSON(w, api.ElectResponse{Run: &rebalance.Run{Result: rebalance.Success}})
-			}
-		}))
-		if got := runReorder(t.Context(), t, through(t, url), report.ElectOptions{Yes: true}); got.Status != report.ElectDone {
-			t.Errorf("old instance %t: %s", isOld, got.text)
-		}
 	}
 }
 

@@ -414,6 +414,8 @@ func TestElectionsPageSummarizesZooKeeperErrors(t *testing.T) {
 		stop := start(t, e)
 		snapshottest.Eventually(t, "elections are blocked", func() bool {
 			w := e.currentWatchers()[0]
+			// The rebalancer waits seconds for its lock. Polls without a pause would keep a core busy until then.
+			time.Sleep(100 * time.Millisecond)
 			_, err := w.PollNow(t.Context())
 			blocked := w.Rebalancer.Status().Decision.Blocked
 			return err == nil && blocked != nil && strings.Contains(blocked.Message, "could not be read")

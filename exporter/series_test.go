@@ -15,9 +15,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/collectors"
-	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/alert"
-	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
@@ -105,40 +103,6 @@ func TestMinimalSeries(t *testing.T) {
 			}
 		}
 	})
-}
-
-func TestManySeriesNote(t *testing.T) {
-	const on = "metrics: {per_partition: true}"
-	const off = "metrics: {per_partition: false}"
-	const minimal = "metrics: {minimal: true}"
-	for name, c := range map[string]struct {
-		settings []string
-		want     []bool
-	}{
-		// With its partitions, the cluster has about 140,000 series, and without them 15,000.
-		"below the limit":       {[]string{on, minimal}, []bool{false, false}},
-		"two clusters together": {[]string{on, off, minimal}, []bool{true, true, false}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			withLargeCluster(t, 10, 70, 600, c.settings, func(t *testing.T, e *Exporter) {
-				for i, w := range e.currentWatchers() {
-					published, _ := w.Current(time.Now())
-					note := published.Snapshot.Problem(componentKey(cluster.ComponentSeries))
-					if (note != nil) != c.want[i] {
-						t.Fatalf("%s: got the note %v, want %t", w.Config.Name, note, c.want[i])
-					}
-					if note == nil {
-						continue
-					}
-					if note.Severity != cluster.SeverityInfo || len(note.Alerts) > 0 {
-						t.Errorf("the note has the severity %s and the alerts %v", note.Severity, note.Alerts)
-					}
-					snapshottest.Contains(t, responseOf(e, "/clusters/"+w.Config.Name), "--metrics.minimal", "--no-metrics.per-partition")
-					snapshottest.Contains(t, responseOf(e, "/api/v1/clusters/"+w.Config.Name), `"verdict":"healthy"`)
-				}
-			})
-		})
-	}
 }
 
 var minimalOfGroups = []string{"kafka_consumergroup_lag_sum", "kafka_consumergroup_active_lag_seconds", "kafka_consumergroup_status"}

@@ -3,6 +3,7 @@ package test
 import (
 	"flag"
 	"go/importer"
+	"go/parser"
 	"go/token"
 	"go/types"
 	"io"
@@ -75,11 +76,29 @@ func TestComparableStructsAreRecorded(t *testing.T) {
 
 func TestPackagesDiscourageReuse(t *testing.T) {
 	for _, pkg := range importablePackages(t) {
-		doc := runGo(t, "doc", pkg)
+		doc := packageComment(t, pkg)
 		if !strings.Contains(strings.Join(strings.Fields(doc), " "), reuseNotice) {
 			t.Errorf("Move %s under internal, or add to its package comment: %s", pkg, reuseNotice)
 		}
 	}
+}
+
+func packageComment(t *testing.T, pkg string) (doc string) {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join("..", strings.TrimPrefix(pkg, modulePrefix), "*.go"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range files {
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.PackageClauseOnly|parser.ParseComments)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !strings.HasSuffix(name, "_test.go") {
+			doc += file.Doc.Text()
+		}
+	}
+	return doc
 }
 
 // without returns the names that are not among the others.

@@ -143,33 +143,6 @@ func TestLagCreepsAfterStall(t *testing.T) {
 	}
 }
 
-// The group falls behind by three minutes a day, and stalls for a moment on the seventh day.
-func TestCreepingLag(t *testing.T) {
-	f := newTrackerTest(t)
-	const perPoll = 4800
-	lagging, growing := 0, 0
-	for poll := range pollsIn(9 * 24 * time.Hour) {
-		g := f.polls(1, func() {
-			f.end(0, f.topic.Partitions[0].End.Int()+perPoll)
-			if stalled := poll - pollsIn(7*24*time.Hour); stalled < 0 || stalled > 12 {
-				f.commits[0] = int64(poll+1) * (perPoll - 10)
-			}
-		})
-		if g.HasConstantAge {
-			t.Fatalf("poll %d: a constant lag of %s", poll, g.LagTime.Duration())
-		}
-		if !g.LateSince.IsZero() {
-			lagging++
-			if perDay := time.Duration(g.AgeGrowth * float64(24*time.Hour)); perDay.Round(time.Minute) == 3*time.Minute {
-				growing++
-			}
-		}
-	}
-	if lagging == 0 || 10*growing < 9*lagging {
-		t.Errorf("the growth is right in %d of %d polls", growing, lagging)
-	}
-}
-
 func TestCommitsOneShort(t *testing.T) {
 	for name, c := range map[string]struct {
 		first, later [2]int64

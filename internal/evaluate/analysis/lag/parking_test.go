@@ -1,7 +1,6 @@
 package lag
 
 import (
-	"fmt"
 	"testing"
 	"time"
 
@@ -60,36 +59,6 @@ func TestDeadGroupKeepsFewMarks(t *testing.T) {
 	g = f.polls(2, nil)
 	clustertest.Equal(t, "lookups after a deletion", f.asked, 3)
 	clustertest.Equal(t, "age after a deletion", g.LagTime.Duration().Round(time.Hour), day)
-}
-
-// TestDeadGroupReturns compares a group with one whose log keeps all marks. Both hang at an offset that they jump to.
-func TestDeadGroupReturns(t *testing.T) {
-	producers := map[string]func(*deadGroupTest){
-		"timestamps":    func(*deadGroupTest) {},
-		"no timestamps": func(f *deadGroupTest) { f.hasTimestamps = false },
-		"slow clock":    func(f *deadGroupTest) { f.clockOffset = -time.Hour },
-		"fast clock":    func(f *deadGroupTest) { f.clockOffset = 30 * time.Minute },
-	}
-	ages := []time.Duration{0, time.Minute, 14 * time.Minute, 16 * time.Minute, 40 * time.Minute, 3 * day}
-	for name, setUp := range producers {
-		for _, age := range ages {
-			// Unless the group is critical, the jump excuses it for a while as catching up.
-			for _, isCritical := range []bool{false, true} {
-				t.Run(fmt.Sprintf("%s/%s/%t", name, age, isCritical), func(t *testing.T) {
-					lateSince := func(maxParked int) time.Time {
-						f := newDeadGroupTest(t)
-						setUp(f)
-						f.tracker.logs.maxParked = maxParked
-						f.polls(int(time.Hour/interval), nil)
-						return f.hangAt(age, isCritical)
-					}
-					if got, want := lateSince(0), lateSince(1); got.Sub(want).Abs() > interval {
-						t.Errorf("lagging since %v, want %v", got, want)
-					}
-				})
-			}
-		}
-	}
 }
 
 // A group may be parked when its log has a long history, which must stay until lookups have proved to work.

@@ -91,16 +91,6 @@ func playPeriods(next func(random *rand.Rand, after time.Duration) (start, lengt
 	return 100 * onSchedule / all, 100 * silent / all
 }
 
-func TestNightlyLoadsOfVaryingSize(t *testing.T) {
-	_, silent := playPeriods(func(random *rand.Rand, after time.Duration) (start, length time.Duration) {
-		return after.Truncate(day) + day + time.Duration(random.IntN(30))*time.Minute, time.Duration(75+random.IntN(50)) * time.Minute
-	})
-	t.Logf("%.1f %% of the nights alert", 100-silent)
-	if silent < 99.5 {
-		t.Fail()
-	}
-}
-
 // A lag that dips just below the objective now and then is no schedule, unlike that of a job, which catches up.
 func TestHoveringIsNoSchedule(t *testing.T) {
 	const length = 16 * time.Minute

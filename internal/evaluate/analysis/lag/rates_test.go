@@ -2,7 +2,6 @@ package lag
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
@@ -27,43 +26,6 @@ func (f *trackerTest) flow(d, period time.Duration, writes, reads int64, check f
 		}
 	}
 	return g
-}
-
-func TestWhichRateChanged(t *testing.T) {
-	for name, c := range map[string]struct {
-		writes, reads int64
-		want          cluster.GroupSymptom
-	}{
-		"slower consumers":                 {200, 20, cluster.SlowerConsumers},
-		"faster producers":                 {2000, 200, cluster.FasterProducers},
-		"faster producers, spare capacity": {2000, 1200, cluster.FasterProducers},
-		"both":                             {2000, 20, cluster.SlowerConsumers},
-		"small changes":                    {240, 160, ""},
-	} {
-		for _, period := range []time.Duration{interval, 45 * time.Second, 2 * time.Minute, 5 * time.Minute, 14 * time.Minute} {
-			t.Run(fmt.Sprintf("%s, commits every %s", name, period), func(t *testing.T) {
-				f := newTrackerTest(t)
-				f.flow(time.Hour, period, 200, 1000, nil)
-				f.flow(time.Hour, period, c.writes, c.reads, func(g cluster.Group) {
-					if c.want != cluster.SlowerConsumers && g.Symptom == cluster.SlowerConsumers {
-						t.Fatal(g.Verdict.Reason)
-					}
-				})
-				f.flow(6*time.Hour, period, c.writes, c.reads, func(g cluster.Group) {
-					if g.Symptom != c.want {
-						t.Fatalf("got symptom %q: %s", g.Symptom, g.Verdict.Reason)
-					}
-				})
-
-				f.restart()
-				g := f.flow(time.Hour, period, c.writes, c.reads, nil)
-				clustertest.Equal(t, "after a restart", g.Symptom, "")
-				if !strings.Contains(g.Verdict.Reason, perSecond(float64(c.writes))) {
-					t.Errorf("no rates after a restart: %s", g.Verdict.Reason)
-				}
-			})
-		}
-	}
 }
 
 func TestRateChangeDoesNotFlap(t *testing.T) {

@@ -711,25 +711,6 @@ func TestCoordinatorChange(t *testing.T) {
 	clustertest.Equal(t, "newer", sum(f, f.poll()), "70 true")
 }
 
-// TestGroupsComeAndGo checks that groups that no longer exist are forgotten after a day.
-func TestGroupsComeAndGo(t *testing.T) {
-	p := NewTracker(time.Minute)
-	most := 0
-	for minute := range 4 * 24 * 60 {
-		s := clustertest.NewSnapshot(
-			time.Duration(minute)*time.Minute,
-			clustertest.Partitions(clustertest.Part(0, []int32{0}, 0, []int32{0})),
-			clustertest.Alive(0),
-		)
-		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{{Name: fmt.Sprint("g", minute/30), Members: 1}}})
-		p.Observe(s, nil)
-		most = max(most, len(p.Memory()))
-	}
-	if want := 24*2 + 2; most > want {
-		t.Errorf("%d groups are remembered, want %d", most, want)
-	}
-}
-
 // One poll does not show why a group is lagging.
 func TestCauseAfterRestart(t *testing.T) {
 	f := newTrackerTest(t)

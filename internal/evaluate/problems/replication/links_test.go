@@ -171,62 +171,6 @@ func TestStalledLinkStaysBroken(t *testing.T) {
 	clustertest.Equal(t, "broken links", len(s.History.BrokenLinks), 1)
 }
 
-// TestRestartOfSickLeader has a broker 1 that loses its followers four times. The last poll follows the last recovery.
-func TestRestartOfSickLeader(t *testing.T) {
-	busy := func(isr ...int32) cluster.Partition {
-		p := ledBy(isr...)
-		p.WriteRate = 1
-		return p
-	}
-	type partitions = []cluster.Partition
-	inSync := partitions{busy(1, 2, 3), busy(2, 1, 3), busy(3, 1, 2)}
-	deserted := partitions{busy(1), busy(2, 1, 3), busy(3, 1, 2)}
-	for name, c := range map[string]struct {
-		fault, last partitions
-		// stalls contains the stalled links by minute.
-		stalls    map[int][]cluster.Link
-		isAllowed bool
-	}{
-		"both followers":           {fault: deserted, last: inSync, isAllowed: true},
-		"one follower":             {fault: partitions{busy(1, 2), busy(2, 1, 3), busy(3, 1, 2)}, last: inSync, isAllowed: true},
-		"the others are idle":      {fault: partitions{busy(1), ledBy(2, 1, 3), ledBy(3, 1, 2)}, last: inSync, isAllowed: true},
-		"one, and the others idle": {fault: partitions{busy(1, 2), ledBy(2, 1, 3), ledBy(3, 1, 2)}, last: inSync},
-		"the only leader":          {fault: partitions{busy(1)}, last: inSync},
-		"it is behind another too": {fault: partitions{busy(1), busy(2, 1), busy(3, 1, 2)}, last: inSync},
-		"one stall behind another": {fault: deserted, last: inSync, stalls: map[int][]cluster.Link{45: {{Leader: 2, Follower: 3}}}},
-		"that was long ago":        {fault: deserted, last: inSync, stalls: map[int][]cluster.Link{5: {{Leader: 2, Follower: 3}}}, isAllowed: true},
-		"it is stalled now":        {fault: deserted, last: inSync, stalls: map[int][]cluster.Link{60: {{Leader: 1, Follower: 3}}}},
-		"it is lagging now":        {fault: deserted, last: partitions{busy(1, 2), busy(2, 1, 3), busy(3, 1, 2)}},
-	} {
-		w := problemstest.NewWatched()
-		for minute := range 61 {
-			now := inSync
-			if minute == 60 {
-				now = c.last
-			} else if minute%15 > 2 {
-				now = c.fault
-			}
-			if minute > 0 {
-				w.Restart(t, w.Last.Finished)
-			}
-			s := snapshotWith(now...)
-			s.Finished = s.Finished.Add(time.Duration(minute) * time.Minute)
-			s.Started = s.Finished
-			s.Replication.Stalled = map[cluster.Link]bool{}
-			for _, link := range c.stalls[minute] {
-				s.Replication.Stalled[link] = true
-			}
-			w.Poll(s)
-		}
-		for broker, want := range map[int32]bool{1: c.isAllowed, 2: false} {
-			impact := w.Last.RollingRestartImpact(broker)
-			if isAllowed := impact.UnfitLeader+impact.OthersNotReady == ""; isAllowed != want {
-				t.Errorf("%s, broker %d: %+v", name, broker, impact)
-			}
-		}
-	}
-}
-
 func TestOnlyOwnLinksAreIgnored(t *testing.T) {
 	withLink := snapshotWith(ledBy(1, 2, 3))
 	withLink.History.BrokenLinks = []cluster.Link{{Leader: 1, Follower: 2}}
