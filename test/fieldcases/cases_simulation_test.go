@@ -15,3 +15,11 @@ func TestOtherNetworks(t *testing.T) {
 		}
 	})
 }
+
+func TestLongFieldCases(t *testing.T) {
+	forEachCase(t, func(t *testing.T, c fieldCase, data []byte) {
+		if isLong(t, c) {
+			checkCase(t, c, data)
+		}
+	})
+}
