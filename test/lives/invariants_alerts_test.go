@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/evenkeel/evenkeel/exporter/api"
 )
 
 const (
@@ -72,8 +74,7 @@ func (l *life) checkFaults(said report) {
 			l.demanded[alertName(f.alerts[0])] = true
 		}
 		// A problem whose alert is disabled is only information. So is evenkeel's blindness, if an override says so.
-		isDowngraded := func(alert string) bool { return l.truth.overrides(alert, severityField) }
-		isInformation := l.settings.disabledAlert != "" || admits && slices.ContainsFunc(admissions, isDowngraded)
+		isInformation := l.settings.disabledAlert != "" || f.isHidden && said.showsAdmission(l.settings.isInformation)
 		f.healthy = count(f.healthy, said.verdict == "healthy" && !isInformation)
 		f.silent = count(f.silent, !fires && !admits)
 		switch name := alertName(f.alerts[0]); {
@@ -90,14 +91,19 @@ func (l *life) checkFaults(said report) {
 // admissions are the alerts that name something that keeps evenkeel from seeing everything.
 var admissions = slices.Concat(blindAlerts, []string{offline, "KafkaBrokerUnreachable", "KafkaBrokerNotReady"})
 
-// admitsBlindness reports whether one of the admissions fires, or would without an override.
+// admitsBlindness reports whether one of the admissions fires, or is shown and may be silenced by an override.
 func (l *life) admitsBlindness(said report) bool {
 	for alert := range said.firing {
 		if slices.Contains(admissions, alertName(alert)) {
 			return true
 		}
 	}
-	return l.truth.maySilenceAny(admissions)
+	return said.showsAdmission(func(alert string) bool { return l.truth.maySilence(&fault{alerts: []string{alert}}) })
+}
+
+// showsAdmission reports whether evenkeel shows a problem for one of the admissions that match.
+func (r report) showsAdmission(matches func(alert string) bool) bool {
+	return slices.ContainsFunc(r.problems, func(p api.Problem) bool { return slices.Contains(admissions, p.Alert) && matches(p.Alert) })
 }
 
 func alertName(alert string) string {

@@ -5,7 +5,10 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"testing"
 	"time"
+
+	"github.com/evenkeel/evenkeel/exporter/api"
 )
 
 const removeOverride = "remove the override"
@@ -76,9 +79,36 @@ func (t *truth) maySilence(f *fault) bool {
 	return t.overrides(f.alerts[0], enabledField) || slices.ContainsFunc(f.alerts, mayOutrank)
 }
 
-// maySilenceAny reports whether an override may keep one of some alerts from firing on time.
-func (t *truth) maySilenceAny(alerts []string) bool {
-	return slices.ContainsFunc(alerts, func(alert string) bool { return t.maySilence(&fault{alerts: []string{alert}}) })
+// isInformation reports whether the override in force keeps the problems of an alert from changing the health status.
+func (s *settings) isInformation(alert string) bool {
+	return s.override == override{alert: alert, field: severityField, value: "info"}
+}
+
+// TestOverrideExcusesOnlyItsProblem checks the oracle: beside a hidden fault, an override excuses "healthy" only if it
+// makes information of a problem that is on the page.
+func TestOverrideExcusesOnlyItsProblem(t *testing.T) {
+	const blind = "EvenkeelCollectorFailing"
+	for name, c := range map[string]struct {
+		severity  string
+		shown     string
+		isExcused bool
+	}{
+		"information":              {severity: "info", shown: blind, isExcused: true},
+		"another severity":         {severity: "critical", shown: blind},
+		"another alert's problem":  {severity: "info", shown: "KafkaBrokerNotReady"},
+		"a problem without alerts": {severity: "info"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLife(t, script{release: "4.4"})
+			l.settings.override = override{alert: blind, field: severityField, value: c.severity}
+			l.truth.observeOverride()
+			l.truth.faults = map[string]*fault{"a hidden fault": {alerts: []string{"KafkaUnderReplicated 1"}, isHidden: true}}
+			l.checkFaults(report{verdict: "healthy", problems: []api.Problem{{Alert: c.shown}}})
+			if l.holds() != c.isExcused {
+				t.Errorf("got the violation %v, want an excuse: %t", l.violation, c.isExcused)
+			}
+		})
+	}
 }
 
 // overrideValues returns looser and stricter overrides for an alert.
