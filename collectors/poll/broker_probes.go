@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -178,11 +179,16 @@ func (p *brokerProbes) hasFailed(n kafka.Node) bool {
 }
 
 // knownNodes returns the nodes at which a poll looks for the known brokers. After the probes, use [kafka.NodeOf].
+//
+// Only the first few are asked for metadata, so each poll gets another order. It depends on nothing but the time, which
+// makes a poll on a fake clock repeatable.
 func (p *Reader) knownNodes() []kafka.Node {
 	var nodes []kafka.Node
-	for _, b := range p.known {
+	for _, b := range p.known.Sorted() {
 		nodes = append(nodes, kafka.Node{ID: b.ID, Addr: b.Address, Registration: b.RegistrationVersion})
 	}
+	random := rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), 0))
+	random.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
 	return nodes
 }
 

@@ -141,9 +141,7 @@ func (r *pollState) findMetadata(ctx context.Context) (first *brokerMetadata, fa
 			continue
 		}
 		queried++
-		for _, b := range v.metadata.Brokers {
-			r.startProbe(b)
-		}
+		r.startProbes(v.metadata.Brokers)
 		if first == nil || v.controllerErr == nil || kafka.IsUnauthorized(v.controllerErr) {
 			first = v
 		}

@@ -95,9 +95,7 @@ func (r *pollState) readBrokersAndTopics(ctx context.Context) (*zookeeper.Broker
 		}
 		r.DualWrite = brokers.KRaft
 		r.detectListeners(ctx, brokers.Registrations)
-		for _, b := range brokers.Registrations {
-			r.startProbe(b)
-		}
+		r.startProbes(brokers.Registrations)
 		if r.DualWrite {
 			r.Controller = brokers.Controller
 			return brokers, nil
@@ -206,11 +204,14 @@ func zooKeeperFaults(faults []cluster.Fault, err error) []cluster.Fault {
 	return faults
 }
 
-// startProbe probes a broker at the address that it advertises on our listener.
-func (r *pollState) startProbe(b *cluster.Registration) {
-	if address, err := r.reader.address(b); err == nil {
-		r.probes.require(address)
-		r.probes.start(kafka.Node{ID: b.ID, Addr: address, Registration: b.Version})
+// startProbes probes brokers at the addresses that they advertise on our listener.
+func (r *pollState) startProbes(brokers map[int32]*cluster.Registration) {
+	for _, id := range slices.Sorted(maps.Keys(brokers)) {
+		b := brokers[id]
+		if address, err := r.reader.address(b); err == nil {
+			r.probes.require(address)
+			r.probes.start(kafka.Node{ID: b.ID, Addr: address, Registration: b.Version})
+		}
 	}
 }
 

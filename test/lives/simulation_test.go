@@ -76,6 +76,23 @@ func TestCases(t *testing.T) {
 	}
 }
 
+// TestLivesReplay checks that a life is the same each time, even if evenkeel has to choose among the brokers.
+func TestLivesReplay(t *testing.T) {
+	for name, text := range map[string]string{
+		"KRaft":     "Kafka 4.4; grow to 9 brokers; stop two controllers; wait 3m; restart evenkeel; start all voters; wait 3m",
+		"ZooKeeper": "Kafka 2.8; grow to 9 brokers; kill broker 0; stop two ZooKeeper servers; wait 3m; lose the state file; wait 3m",
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			_, first := play(t, scriptOf(t, text))
+			_, second := play(t, scriptOf(t, text))
+			if first.requestTimes != second.requestTimes {
+				t.Errorf("the times of the requests add up to %s, and then to %s", first.requestTimes, second.requestTimes)
+			}
+		})
+	}
+}
+
 // TestSecondFailure plays each new fault beside each standing fault, whose alerts are silenced. It compares the
 // notifications with those of a twin life that has only the new fault.
 func TestSecondFailure(t *testing.T) {

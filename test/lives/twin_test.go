@@ -64,6 +64,7 @@ func (p *pollTracker) noteDisconnect(trigger cluster.Trigger) {
 
 // onRequest is called for each request of evenkeel.
 func (l *life) onRequest(polls *pollTracker) {
+	l.requestTimes += time.Since(l.started)
 	isFirst := polls.noteRequest()
 	// A watcher that a reload has replaced keeps polling until its elections have ended.
 	isCurrent := polls == l.evenkeel.polls.Load()
