@@ -126,7 +126,7 @@ func (l *life) checkClaims(p *cluster.Problem, polled time.Time) {
 		if !hasTruth {
 			l.violate("a claim without a truth: "+string(claim.ID), "%s (%s)", p.Text, p.Reason)
 		}
-		for _, subject := range subjectsOf(p, claim) {
+		for _, subject := range subjectsOf(l.lastSnapshot(), p, claim) {
 			if !l.truth.facts.wasTrueSince(polled.Add(-age), claim.ID, subject) {
 				l.violate("a false claim: "+string(claim.ID), "about %q in: %s (%s)", subject, p.Text, p.Reason)
 			}
@@ -134,7 +134,11 @@ func (l *life) checkClaims(p *cluster.Problem, polled time.Time) {
 	}
 }
 
-func subjectsOf(p *cluster.Problem, claim cluster.Claim) (subjects []string) {
+func subjectsOf(s *cluster.Snapshot, p *cluster.Problem, claim cluster.Claim) (subjects []string) {
+	// Until evenkeel knows a broker, it connects only to the bootstrap address.
+	if len(s.Brokers) == 0 && claim.ID == cluster.ClaimRefuses {
+		return []string{bootstrapAddress}
+	}
 	if len(claim.Nodes) == 0 {
 		return []string{p.Key.Subject}
 	}

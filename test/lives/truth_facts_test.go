@@ -34,6 +34,9 @@ const (
 	lostFollowers  cluster.ClaimID = "has followers that are only out of sync with it"
 )
 
+// bootstrapAddress is the subject of a fact about the address in kafka.brokers.
+const bootstrapAddress = "bootstrap address"
+
 // facts records what is true in the simulation, so that reasons and advice can be compared with it.
 type facts struct {
 	current []fact
@@ -76,6 +79,8 @@ func (t *truth) observeFacts() {
 	f.extend()
 	f.current = f.current[:0]
 	t.noteControllers()
+	leadsNowhere := !slices.ContainsFunc(t.Brokers, (*broker).IsReachable)
+	f.note(leadsNowhere && errors.Is(t.BootstrapError(), syscall.ECONNREFUSED), cluster.ClaimRefuses, bootstrapAddress)
 	partitions := slices.Collect(t.Partitions())
 	for _, b := range t.Brokers {
 		t.noteProcess(b)

@@ -260,7 +260,7 @@ func (c *client) dial(n kafka.Node) (*Broker, error) {
 			return nil, c.DialError(b)
 		}
 	}
-	return nil, c.Network.dialError(0)
+	return nil, c.BootstrapError()
 }
 
 // OnClosed sets the function that learns of each connection that a broker closes.

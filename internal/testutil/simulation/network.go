@@ -69,6 +69,10 @@ func (c *Cluster) DialError(b *Broker) error {
 	}
 }
 
+// BootstrapError returns what evenkeel finds at the bootstrap address while that leads to no broker. Like the address
+// of a load balancer, it outlives the brokers.
+func (c *Cluster) BootstrapError() error { return c.Network.dialError(0) }
+
 // serverError returns what a query of a stopped ZooKeeper server finds.
 func (c *Cluster) serverError(v *Voter) (cluster.ServerStatus, error) {
 	switch err := c.Network.dialError(time.Since(v.Stopped)); {
