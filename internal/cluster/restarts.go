@@ -1,6 +1,9 @@
 package cluster
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Restart is a period in which a broker, KRaft controller or ZooKeeper server was down, and then caught up. Its times
 // are the ends of polls.
@@ -51,11 +54,13 @@ func InOrderlyRestart(s *Snapshot, node string, at time.Time) bool {
 }
 
 // InAnnouncedRestart reports whether a node was restarting in its maintenance at the time of an event. Such an event
-// causes no alert, but still counts for elections and restart checks.
+// causes no alert, but still counts for elections and restart checks. A restart explains nothing if the node was still
+// down at the deadline.
 func InAnnouncedRestart(s *Snapshot, node string, at time.Time) bool {
 	for _, r := range s.Restarts[node] {
 		if r.Ended.IsZero() || !at.After(r.Ended) {
-			return max(r.Stopped.Sub(at), r.Announced.Sub(at)) <= ShutdownPeriod && at.Before(r.Deadline)
+			isOverdue := cmp.Or(r.Started, s.Finished).After(r.Deadline)
+			return max(r.Stopped.Sub(at), r.Announced.Sub(at)) <= ShutdownPeriod && at.Before(r.Deadline) && !isOverdue
 		}
 	}
 	return false

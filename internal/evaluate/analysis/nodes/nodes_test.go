@@ -313,6 +313,7 @@ func TestMaintenanceExcusesOnlyItsTime(t *testing.T) {
 	g.announce("0")
 	clustertest.Equal(t, "before an extension", cluster.InAnnouncedRestart(g.poll(time.Second, down), "0", stopped), true)
 	clustertest.Equal(t, "after the deadline", isExcused(g.poll(time.Hour, down)), false)
+	clustertest.Equal(t, "the stop of an overdue node", cluster.InAnnouncedRestart(g.last, "0", stopped), false)
 	g.announce("0")
 	clustertest.Equal(t, "extended", isExcused(g.poll(time.Minute, down)), true)
 	g.maintenance = nil
