@@ -282,11 +282,11 @@ func seesBroker(d *detect.Detector, p *cluster.Problem) bool {
 	switch {
 	case b == nil:
 		return d.SeesRemovals()
-	case d.IsRegistryDenied():
+	case !b.RegistryRead:
 		// A response does not show that the broker is registered, or that its partitions have recovered.
 		return b.Contact().Answered() && p.Alert == alert.BrokerUnreachable.Name && p.Size == 0
 	default:
-		return b.RegistryRead && b.Status() != cluster.BrokerUnknown
+		return b.Status() != cluster.BrokerUnknown
 	}
 }
 
