@@ -244,11 +244,19 @@ func (r *pollState) followReportedBrokers() {
 		if reported := r.reportedBrokers[id]; reported != nil {
 			b.Address, _ = r.reader.address(reported)
 			b.LastSeen = time.Now()
+			if b.Drained {
+				b.DownSince = time.Time{}
+			}
 			r.reader.known[id] = b
 			continue
 		}
-		mayHaveCrashed := b.MayHaveHiddenReplicas && time.Since(b.LastSeen) <= activity.KnownFor
-		if b.Drained && !mayHaveCrashed {
+		// The controller may list a removed broker as fenced again. If it were forgotten, that would look like a crash.
+		wasRemoved := !b.DownSince.IsZero() && !b.DrainedSince.After(b.LastSeen)
+		isNeeded := b.MayHaveHiddenReplicas || wasRemoved
+		if isNeeded && time.Since(b.LastSeen) <= activity.KnownFor {
+			continue
+		}
+		if b.Drained {
 			delete(r.reader.known, id)
 		}
 	}

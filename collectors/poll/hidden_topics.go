@@ -1,6 +1,7 @@
 package poll
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -41,6 +42,7 @@ func (r *pollState) findHiddenTopics() {
 	}
 	r.HiddenTopics = r.HiddenTopics || slices.ContainsFunc(suspects, isConfirmed)
 	r.reader.omittedTopics = suspects
+	r.compareLogs(metadata)
 	r.markHiddenReplicas(r.HiddenTopics || len(suspects) > 0)
 }
 
@@ -108,46 +110,63 @@ func (r *pollState) awaitsLogs(id int32) bool {
 }
 
 // markHiddenReplicas keeps a broker that crashes from looking removed because all of its topics are hidden. A broker
-// stays as it is if it has been down and without replicas for longer than it takes to find hidden topics, or if the logs
-// of the other brokers have shown since then that none was hidden.
+// stays as it is if it has been down and without replicas for longer than it takes to find hidden topics.
 func (r *pollState) markHiddenReplicas(mayHideTopics bool) {
-	if !mayHideTopics {
-		r.reader.allTopicsVisible = r.oldestLogListing()
-	}
-	isOld := func(since time.Time) bool {
-		isChecked := r.Started.Sub(since) > maxLogDirAge || r.reader.allTopicsVisible.After(since)
-		return !since.IsZero() && isChecked
-	}
+	isOld := func(since time.Time) bool { return !since.IsZero() && r.Started.Sub(since) > maxLogDirAge }
 	for i := range r.Brokers {
 		b := &r.Brokers[i]
 		hasLeft := isOld(b.DrainedSince) && isOld(b.DownSince)
 		if mayHideTopics && hasLeft {
 			continue
 		}
-		b.MayHaveHiddenReplicas = mayHideTopics
-		if known, ok := r.reader.known[b.ID]; ok {
-			known.MayHaveHiddenReplicas = mayHideTopics
+		known, isKnown := r.reader.known[b.ID]
+		// The broker's own logs are evidence if it listed them shortly before it stopped.
+		hasOnlyVisibleLogs := cmp.Or(b.DownSince, r.Started).Sub(known.LogsVisibleAt) <= maxLogDirAge
+		b.MayHaveHiddenReplicas = mayHideTopics && !hasOnlyVisibleLogs
+		if isKnown {
+			known.MayHaveHiddenReplicas = b.MayHaveHiddenReplicas
 			r.reader.known[b.ID] = known
 		}
 	}
 }
 
-// oldestLogListing returns since when all running brokers have listed their logs. It is zero if one has not, or if logs
-// cannot show hidden topics.
-func (r *pollState) oldestLogListing() (oldest time.Time) {
-	if r.Mode != cluster.ModeKRaft || r.Migration().IsRunning {
-		return time.Time{}
+// compareLogs updates the LogsVisibleAt of each known broker.
+func (r *pollState) compareLogs(metadata *cluster.TopicMetadata) {
+	before, canCompare := r.prev.Metadata.Get()
+	hasLostTopic := brokersOfLostTopics(before, metadata)
+	mayBeHidden := func(dir cluster.LogDir) bool { return dir.Failed || len(missingTopics(metadata, dir)) > 0 }
+	for id, b := range r.reader.known {
+		dirs := r.reader.logDirs[id]
+		switch {
+		case dirs != nil && slices.ContainsFunc(dirs.dirs, mayBeHidden):
+			b.LogsVisibleAt = time.Time{}
+		case dirs != nil && dirs.isComplete:
+			b.LogsVisibleAt = dirs.read
+		// An ACL may have hidden a topic since the broker listed its logs.
+		case hasLostTopic[id], !canCompare && !b.DrainedSince.Before(r.Started):
+			b.LogsVisibleAt = time.Time{}
+		}
+		r.reader.known[id] = b
 	}
-	for i := range r.Brokers {
-		switch dirs := r.reader.logDirs[r.Brokers[i].ID]; {
-		case r.Brokers[i].IsDown():
-		case dirs == nil, !dirs.isCompared:
-			return time.Time{}
-		case oldest.IsZero(), dirs.read.Before(oldest):
-			oldest = dirs.read
+}
+
+// brokersOfLostTopics returns the brokers with replicas of the topics that have disappeared from the metadata.
+func brokersOfLostTopics(before, after *cluster.TopicMetadata) map[int32]bool {
+	brokers := map[int32]bool{}
+	if before == nil {
+		return brokers
+	}
+	for _, t := range before.Topics {
+		if after.Topic(t.Name) != nil {
+			continue
+		}
+		for _, p := range t.Partitions {
+			for _, id := range p.Replicas {
+				brokers[id] = true
+			}
 		}
 	}
-	return oldest
+	return brokers
 }
 
 // omittedLogs returns the topics that have logs, but are not in the metadata. Brokers report all logs, whatever the
@@ -158,10 +177,15 @@ func omittedLogs(s *cluster.Snapshot, dirs []cluster.LogDir) (topics []string) {
 		return nil
 	}
 	for i := range dirs {
-		for topic := range dirs[i].Logs {
-			if metadata.Topic(topic) == nil {
-				topics = append(topics, topic)
-			}
+		topics = append(topics, missingTopics(metadata, dirs[i])...)
+	}
+	return topics
+}
+
+func missingTopics(metadata *cluster.TopicMetadata, dir cluster.LogDir) (topics []string) {
+	for topic := range dir.Logs {
+		if metadata.Topic(topic) == nil {
+			topics = append(topics, topic)
 		}
 	}
 	return topics

@@ -14,6 +14,8 @@ import (
 // foreign starts the names of another team's groups and topics. Their denials outlast the healing, and excuse nothing.
 const foreign = "foreign"
 
+const hiddenTopic = foreign + "-hidden"
+
 var denialSteps = []step{
 	{text: "deny group GROUP", undo: "lift the denials", do: onCluster(func(l *life, a arguments) { l.deny("group", a["GROUP"]) })},
 	{text: "deny the configs of TOPIC", undo: "lift the denials", do: onCluster(func(l *life, a arguments) { l.deny("config", a["TOPIC"]) })},
@@ -30,7 +32,7 @@ var denialSteps = []step{
 			l.deny("group", fmt.Sprint(foreign, i))
 		}
 	})},
-	{text: "deny a foreign topic", do: onCluster(func(l *life, _ arguments) { l.deny("topic", foreign+"-hidden") })},
+	{text: "deny a foreign topic", do: onCluster(func(l *life, _ arguments) { l.deny("topic", hiddenTopic) })},
 	{text: "deny the configs of a foreign topic", do: onCluster(func(l *life, _ arguments) {
 		l.CreateTopic(foreign, 1, 3)
 		l.deny("config", foreign)
@@ -81,6 +83,7 @@ func (t *truth) mustResolveWithoutDescribe(p api.Problem) bool {
 // observeDenials notes what ACLs hide. A permission that was taken away may alert.
 func (t *truth) observeDenials() {
 	t.describeDenied = since(t.describeDenied, t.Denied[simulation.Describe])
+	t.topicDenied = since(t.topicDenied, t.Denies("topic", hiddenTopic))
 	for _, request := range t.DeniedRequests() {
 		t.failed[failedRequest{request: request}] = time.Now()
 	}

@@ -151,9 +151,6 @@ func (c *client) LogDirs(ctx context.Context, n kafka.Node) ([]cluster.LogDir, e
 // addLogs adds the replicas on a disk to its description. From Kafka 3.3 on, that has the size of the volume, too.
 func (c *Cluster) addLogs(dir *cluster.LogDir, b *Broker, d *Disk) {
 	dir.Logs = map[string]cluster.TopicLogs{}
-	for _, name := range c.denied("topic") {
-		dir.Logs[name] = cluster.TopicLogs{}
-	}
 	for p := range c.Partitions() {
 		if slices.Contains(p.Replicas, b.ID) && b.DiskOf(p) == d {
 			logs := dir.Logs[p.Topic.Name]
@@ -161,6 +158,12 @@ func (c *Cluster) addLogs(dir *cluster.LogDir, b *Broker, d *Disk) {
 			dir.Logs[p.Topic.Name] = logs
 			name := cluster.PartitionName{Topic: p.Topic.Name, Partition: p.ID}
 			dir.Replicas = append(dir.Replicas, cluster.ReplicaSize{PartitionName: name, Bytes: p.Bytes(b)})
+		}
+	}
+	// A denied topic that does not exist stands for one with a replica beside those of any other topic.
+	for _, name := range c.denied("topic") {
+		if c.Topics[name] == nil && len(dir.Replicas) > 0 {
+			dir.Logs[name] = cluster.TopicLogs{}
 		}
 	}
 	if b.ReportsDiskSize() {
