@@ -16,7 +16,8 @@ type Reassignment struct {
 	Replicas []int32 `json:"replicas"`
 	// Awaited are the replicas that must join the ISR before the move ends.
 	Awaited []int32 `json:"awaited,omitempty"`
-	// NeverInSync are the awaited replicas whose sizes show the progress. It is only set up to Kafka 2.3.
+	// NeverInSync are the new replicas that have not joined the ISR yet. It is only set up to Kafka 2.3, which does not
+	// record them.
 	NeverInSync []int32 `json:"never_in_sync,omitempty"`
 	// Copying is the lowest number of awaited replicas so far.
 	Copying int `json:"copying"`

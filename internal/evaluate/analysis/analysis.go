@@ -159,8 +159,7 @@ func (a *Analysis) summarize(r Reading) {
 	}
 	// Unhealthy partitions and reassignments are continued once ZooKeeper is back.
 	if !s.ZooKeeperUnread {
-		before, _ := a.lastWithMetadata.Metadata.Get()
-		activity.AddReassignments(metadata, before, r.Reassignments, a.lastWithMetadata.History.CatchUps)
+		activity.AddReassignments(s, a.lastWithMetadata, r.Reassignments)
 		activity.KeepUnhealthy(s, a.lastWithMetadata)
 		a.belowMinISR = activity.FollowMinISR(metadata, a.belowMinISR)
 		a.lastWithMetadata = s
@@ -304,7 +303,7 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.loss = activity.LossDetector{Fingerprint: saved.Fingerprint}
 	a.previous = &cluster.Snapshot{}
 	a.replication.Restore(saved.History, saved.Problems.Links, now)
-	a.lastWithMetadata = &cluster.Snapshot{}
+	a.lastWithMetadata = &cluster.Snapshot{Reassignments: saved.Reassignments}
 	if now.Sub(saved.History.At).Abs() <= cluster.MaxSavedAge {
 		a.lastWithMetadata.History.CatchUps = saved.History.CatchUps
 	}

@@ -176,7 +176,7 @@ func FuzzReassignment(f *testing.F) {
 		}
 		metadata := &cluster.TopicMetadata{Topics: []cluster.Topic{{Name: "t", Partitions: []cluster.Partition{{ID: 0, Replicas: []int32{0, 2}, ISR: []int32{0}}}}}}
 		changes.apply(metadata)
-		activity.AddReassignments(metadata, nil, requested, nil)
+		activity.AddReassignments(&cluster.Snapshot{Metadata: cluster.NewResult(metadata)}, &cluster.Snapshot{}, requested)
 		topic := metadata.Topics[0]
 		part := topic.Partitions[0]
 		if topic.Deleting != !changes.deletions["t"].IsZero() || !part.Reassigning && part.Adding != nil || slices.Contains(part.Adding, 0) {

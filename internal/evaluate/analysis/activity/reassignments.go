@@ -13,9 +13,10 @@ import (
 // whose replicas are not all assigned is therefore ignored by the controller. Later controllers record
 // in the topic what they are moving.
 //
-// Only the metadata of the poll before, which may be nil, shows which replicas are new. Without it, all
-// requested ones that are out of sync are, except on the brokers that were already behind.
-func AddReassignments(metadata, before *cluster.TopicMetadata, requested cluster.Reassignments, behind map[int32]cluster.CatchUp) {
+// Only earlier polls show which replicas are new. After a restart, previous has no metadata, but only what was saved.
+func AddReassignments(s, previous *cluster.Snapshot, requested cluster.Reassignments) {
+	metadata, _ := s.Metadata.Get()
+	before, _ := previous.Metadata.Get()
 	for name, replicas := range requested {
 		topic := metadata.Topic(name.Topic)
 		moved := topic.Partition(name.Partition)
@@ -28,13 +29,22 @@ func AddReassignments(metadata, before *cluster.TopicMetadata, requested cluster
 		moved.Reassigning = true
 		oldTopic, _ := cluster.SameTopic(before, topic)
 		old := oldTopic.Partition(moved.ID)
-		for _, r := range replicas {
-			_, wasBehind := behind[r]
-			isNew := !wasBehind
-			if old != nil {
-				isNew = !slices.Contains(old.Replicas, r) || slices.Contains(old.Adding, r)
+		move := cluster.Reassignment{PartitionName: name, Replicas: moved.Replicas, Progressed: s.Finished}
+		move, isKnown := findMove(move, previous.Reassignments)
+		isNew := func(r int32) bool {
+			switch {
+			case slices.Contains(move.NeverInSync, r):
+				return true
+			case old != nil:
+				return !slices.Contains(old.Replicas, r) || slices.Contains(old.Adding, r)
+			default:
+				// If the move has begun unseen, any replica may be new, except on a broker that was already behind.
+				_, wasBehind := previous.History.CatchUps[r]
+				return !isKnown && !wasBehind
 			}
-			if isNew && !moved.InISR(r) {
+		}
+		for _, r := range replicas {
+			if !moved.InISR(r) && isNew(r) {
 				moved.Adding = append(moved.Adding, r)
 			}
 		}
@@ -84,7 +94,7 @@ func ignoredMoves(s *cluster.Snapshot, znode cluster.Result[cluster.Reassignment
 		if p := t.Partition(name.Partition); p == nil || p.Reassigning || t.Deleting {
 			continue
 		}
-		move := resumeMove(cluster.Reassignment{PartitionName: name, Replicas: replicas, Progressed: s.Finished, IsIgnored: true}, before)
+		move, _ := findMove(cluster.Reassignment{PartitionName: name, Replicas: replicas, Progressed: s.Finished, IsIgnored: true}, before)
 		if isRead {
 			move.IsStalled = s.Finished.Sub(move.Progressed) >= maxStall
 		}
@@ -93,13 +103,13 @@ func ignoredMoves(s *cluster.Snapshot, znode cluster.Result[cluster.Reassignment
 	return all
 }
 
-// resumeMove returns what the last poll knew about a move, or the move itself if it is new.
-func resumeMove(move cluster.Reassignment, before []cluster.Reassignment) cluster.Reassignment {
+// findMove returns what the last poll knew about a move, or the move itself if it is new.
+func findMove(move cluster.Reassignment, before []cluster.Reassignment) (_ cluster.Reassignment, isKnown bool) {
 	i, found := slices.BinarySearchFunc(before, move.PartitionName, cluster.Reassignment.Compare)
 	if found && before[i].IsIgnored == move.IsIgnored && slices.Equal(before[i].Replicas, move.Replicas) && !before[i].Progressed.After(move.Progressed) {
-		return before[i]
+		return before[i], true
 	}
-	return move
+	return move, false
 }
 
 func runningMoves(s *cluster.Snapshot, requested cluster.Reassignments, before []cluster.Reassignment) (all []cluster.Reassignment) {
@@ -113,13 +123,15 @@ func runningMoves(s *cluster.Snapshot, requested cluster.Reassignments, before [
 		}
 		name := cluster.PartitionName{Topic: t.Name, Partition: p.ID}
 		move := cluster.Reassignment{PartitionName: name, Replicas: p.Replicas, Copying: len(p.Replicas), Progressed: s.Finished}
-		move = resumeMove(move, before)
+		move, _ = findMove(move, before)
+		if requested[name] != nil {
+			move.NeverInSync = p.Adding
+		}
 		if p.State == cluster.StateRecorded {
 			isAwaited := func(id int32) bool { return slices.Contains(p.Adding, id) || slices.Contains(requested[name], id) }
 			move.Awaited = slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return p.InISR(id) || !isAwaited(id) })
 			copying := move.Awaited
-			if requested[name] != nil {
-				move.NeverInSync = neverInSync(move)
+			if len(move.NeverInSync) > 0 {
 				copying = move.NeverInSync
 			}
 			observeCopy(s, p, &move, copying)
@@ -127,16 +139,6 @@ func runningMoves(s *cluster.Snapshot, requested cluster.Reassignments, before [
 		all = append(all, move)
 	}
 	return all
-}
-
-// neverInSync returns the replicas that a move has awaited all along, or else all that it awaits now. Up to Kafka 2.3,
-// they stand for the new replicas, which evenkeel cannot tell from the others after a restart.
-func neverInSync(move cluster.Reassignment) []int32 {
-	left := slices.DeleteFunc(slices.Clone(move.NeverInSync), func(id int32) bool { return !slices.Contains(move.Awaited, id) })
-	if len(left) == 0 {
-		return move.Awaited
-	}
-	return left
 }
 
 // observeCopy looks for progress of the copying replicas. A replica that grows more slowly than its leader makes none.

@@ -8,6 +8,10 @@ import (
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
+func withMetadata(m *cluster.TopicMetadata) *cluster.Snapshot {
+	return &cluster.Snapshot{Metadata: cluster.NewResult(m)}
+}
+
 func TestAddReassignments(t *testing.T) {
 	name := cluster.PartitionName{Topic: "t", Partition: 0}
 	before := clustertest.Part(0, []int32{1, 2, 3}, 1, []int32{1, 2, 3})
@@ -25,12 +29,12 @@ func TestAddReassignments(t *testing.T) {
 		"the order changes":            {clustertest.Part(0, []int32{1, 2, 3}, 1, []int32{1, 3}), &before, []int32{3, 2, 1}, true, nil, []int32{2}},
 		"the controller ignores it":    {clustertest.Part(0, []int32{1, 2, 3}, 1, []int32{1, 3}), &before, []int32{1, 2, 4}, false, nil, []int32{2}},
 	} {
-		var known *cluster.TopicMetadata
+		known := &cluster.Snapshot{}
 		if c.before != nil {
-			known = clustertest.Partitions(*c.before)
+			known = withMetadata(clustertest.Partitions(*c.before))
 		}
 		m := clustertest.Partitions(c.now)
-		AddReassignments(m, known, cluster.Reassignments{name: c.requested, {Topic: "gone"}: {1}, {Topic: "t", Partition: 7}: {1}}, nil)
+		AddReassignments(withMetadata(m), known, cluster.Reassignments{name: c.requested, {Topic: "gone"}: {1}, {Topic: "t", Partition: 7}: {1}})
 		p := m.Topics[0].Partitions[0]
 		if p.Reassigning != c.moves || !slices.Equal(p.Adding, c.adding) || !slices.Equal(p.MissingReplicas(), c.missing) {
 			t.Errorf("%s: moves %v, adding %v, missing %v", what, p.Reassigning, p.Adding, p.MissingReplicas())
@@ -47,10 +51,33 @@ func TestNewReplicaStaysNew(t *testing.T) {
 		missing []int32
 	}{{[]int32{1, 2}, nil}, {[]int32{1, 2}, nil}, {[]int32{1, 2, 4}, nil}, {[]int32{1, 2}, []int32{4}}} {
 		m := clustertest.Partitions(clustertest.Part(0, []int32{1, 4, 2}, 1, c.isr))
-		AddReassignments(m, before, requested, nil)
+		AddReassignments(withMetadata(m), withMetadata(before), requested)
 		if missing := m.Topics[0].Partitions[0].MissingReplicas(); !slices.Equal(missing, c.missing) {
 			t.Errorf("ISR %v: missing %v, want %v", c.isr, missing, c.missing)
 		}
 		before = m
+	}
+}
+
+// TestSavedMove has a move whose replicas on brokers 2 and 4 are out of sync after a restart of evenkeel.
+func TestSavedMove(t *testing.T) {
+	name := cluster.PartitionName{Topic: "t", Partition: 0}
+	replicas := []int32{1, 2, 4, 3}
+	for what, c := range map[string]struct {
+		saved  cluster.Reassignment
+		adding []int32
+	}{
+		"the same move":           {cluster.Reassignment{Replicas: replicas, NeverInSync: []int32{4}}, []int32{4}},
+		"no replica is still new": {cluster.Reassignment{Replicas: replicas}, nil},
+		"an earlier move":         {cluster.Reassignment{Replicas: []int32{1, 4, 3}, NeverInSync: []int32{4}}, []int32{2}},
+	} {
+		c.saved.PartitionName = name
+		saved := &cluster.Snapshot{Reassignments: []cluster.Reassignment{c.saved}}
+		saved.History.CatchUps = map[int32]cluster.CatchUp{4: {}}
+		m := clustertest.Partitions(clustertest.Part(0, replicas, 1, []int32{1, 3}))
+		AddReassignments(withMetadata(m), saved, cluster.Reassignments{name: {1, 2, 4}})
+		if adding := m.Topics[0].Partitions[0].Adding; !slices.Equal(adding, c.adding) {
+			t.Errorf("%s: adding %v, want %v", what, adding, c.adding)
+		}
 	}
 }
