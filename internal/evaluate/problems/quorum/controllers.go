@@ -193,20 +193,28 @@ func seesBrokerMetadata(_ *detect.Detector, b *cluster.Broker) bool {
 	return b.Probe.Answered() && b.MetadataErr == nil
 }
 
-// checkQuorum adds the KRaft controllers that do not follow their leader. That is only a warning if the quorum cannot
-// lose another one.
+// checkQuorum adds the KRaft controllers that do not keep up with their leader. That is only a warning if the quorum
+// cannot lose another one.
 func checkQuorum(d *detect.Detector) {
 	q, ok := d.Snapshot.Quorum.Get()
 	if !ok {
 		return
 	}
-	missing := slices.DeleteFunc(slices.Clone(q.Voters), q.Follows)
+	// The alert of a broker explains why its controller has just fallen behind.
+	missing := slices.DeleteFunc(cluster.LateVoters(q), func(v cluster.QuorumReplica) bool { return q.Follows(v) && hasBrokerAlert(d, v) })
 	if len(missing) == 0 {
 		checkRemovedVoter(d, q)
-		checkLateVoters(d, q)
 		return
 	}
 	p := describeMissingVoters(d, q, missing)
+	// A controller that is late in one poll is not shown, but many short outages add up to a recurring problem.
+	if !slices.ContainsFunc(missing, func(v cluster.QuorumReplica) bool { return !q.Follows(v) || wasLate(d, v) }) {
+		checkRemovedVoter(d, q)
+		if p.Severity == cluster.SeverityWarning {
+			d.AddEarly(p)
+		}
+		return
+	}
 	replaced := slices.IndexFunc(missing, q.HasNewDisk)
 	if replaced >= 0 {
 		explainNewDisk(d, &p, missing[replaced])
@@ -227,17 +235,9 @@ func checkQuorum(d *detect.Detector) {
 	d.AddFinding(p)
 }
 
-// checkLateVoters records controllers that are late but not yet considered down, so that many short outages add up to a
-// recurring problem. It skips controllers that already have an alert as a broker.
-func checkLateVoters(d *detect.Detector, q *cluster.Quorum) {
-	hasAlert := func(voter cluster.QuorumReplica) bool { return hasBrokerAlert(d, voter) }
-	late := slices.DeleteFunc(cluster.LateVoters(q), hasAlert)
-	if len(late) == 0 {
-		return
-	}
-	if p := describeMissingVoters(d, q, late); p.Severity == cluster.SeverityWarning {
-		d.AddEarly(p)
-	}
+// wasLate reports whether a controller put the quorum at risk in the last poll.
+func wasLate(d *detect.Detector, voter cluster.QuorumReplica) bool {
+	return !d.Before.Start(alert.QuorumAtRisk, d.NodeCulprit(cluster.NodeName(voter.ID)).Culprit).IsZero()
 }
 
 func hasBrokerAlert(d *detect.Detector, voter cluster.QuorumReplica) bool {
@@ -249,11 +249,17 @@ func describeMissingVoters(d *detect.Detector, q *cluster.Quorum, missing []clus
 	p := detect.Finding{Tolerated: detect.FailoverPeriod, Problem: cluster.Problem{
 		Severity: cluster.SeverityInfo,
 		Text:     fmt.Sprintf("Controller %d is not available", missing[0].ID),
-		Reason:   whyMissing(missing, d.Snapshot.Finished),
+		Reason:   whyMissing(q, missing, d.Snapshot.Finished),
 	}}
+	if q.Follows(missing[0]) {
+		p.Text = fmt.Sprintf("Controller %d is not keeping up with the quorum leader", missing[0].ID)
+	}
 	for _, v := range missing {
 		p.Advice.Add(advice.Do("check controller", "Check that controller %d is running and can reach the quorum leader, and look for errors in its log.", v.ID))
 		p.Claims = append(p.Claims, cluster.Claim{ID: cluster.ClaimVoterBehind, Nodes: []int32{v.ID}})
+	}
+	if slices.ContainsFunc(missing, q.Follows) {
+		p.Advice.Add(advice.Do("check slow controller", "If a controller is running but stays behind, check it for a slow disk, long GC pauses and packet loss."))
 	}
 	p.Advice.Add(explain.KeepQuorum)
 	available := len(q.Voters) - len(missing)
@@ -341,9 +347,14 @@ func addController(d *detect.Detector) advice.Advice {
 		Run(advice.Shell(quorumTool, "--bootstrap-server", d.Snapshot.BootstrapServer(), "--command-config", "controller.properties", "add-controller"))
 }
 
-func whyMissing(voters []cluster.QuorumReplica, now time.Time) string {
+func whyMissing(q *cluster.Quorum, voters []cluster.QuorumReplica, now time.Time) string {
 	var reasons []string
 	for _, v := range voters {
+		// The time at which a slow controller was last caught up would change with each poll.
+		if q.Follows(v) {
+			reasons = append(reasons, fmt.Sprintf("controller %d is at least %s behind the leader", v.ID, cluster.Duration(cluster.FetchTimeout)))
+			continue
+		}
 		since := "that leader was elected"
 		if v.Behind.Known() {
 			since = cluster.InUTC(now.Add(-v.Behind.Duration()))
