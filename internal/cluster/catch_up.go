@@ -12,6 +12,8 @@ type CatchUp struct {
 	Since time.Time `json:"since"`
 	// Progressed is when the gap to the leaders last reached a new low because the broker copied something. It may be zero.
 	Progressed time.Time `json:"progressed,omitzero"`
+	// Throttled is the last poll in which a throttle limited one of these replicas. It may be zero.
+	Throttled time.Time `json:"throttled,omitzero"`
 	// Measured is when the gap was FirstGap. It is zero until all sizes have been read.
 	Measured time.Time `json:"measured,omitzero"`
 	FirstGap int64     `json:"first_gap,omitempty"`

@@ -87,7 +87,8 @@ type SavedHistory struct {
 	ElectableSince map[int32]time.Time `json:"electable_since,omitempty"`
 	// StuckSince contains since when the out-of-sync replicas of a broker have made no progress.
 	StuckSince map[int32]time.Time `json:"stuck_since,omitempty"`
-	// StuckChecksums identifies the replicas that StuckSince refers to, and their leaders. A broker can have thousands of them.
+	// StuckChecksums identifies the replicas that StuckSince refers to, with their leaders and throttles. A broker can have
+	// thousands of them.
 	StuckChecksums map[int32]uint32 `json:"stuck_checksums,omitempty"`
 	// Software is only set in the state of 0.5.0 and earlier.
 	//

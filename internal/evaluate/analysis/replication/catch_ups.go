@@ -18,11 +18,12 @@ const copyRatePeriod = 15 * time.Minute
 
 // laggingSizes sums up the out-of-sync replicas that a broker can copy.
 type laggingSizes struct {
-	replicas  int
-	bytes     int64
-	gap       int64
-	topics    map[string]cluster.TopicCopy
-	isUnknown bool
+	replicas    int
+	bytes       int64
+	gap         int64
+	topics      map[string]cluster.TopicCopy
+	isUnknown   bool
+	isThrottled bool
 }
 
 // followCatchUps follows the gap between each out-of-sync broker and its leaders.
@@ -42,6 +43,9 @@ func followCatchUps(before map[int32]cluster.CatchUp, next *cluster.Snapshot) ma
 		cannotCopy := sizes.replicas == 0
 		if cannotCopy || c.CannotCopy {
 			c = cluster.CatchUp{LastInSync: c.LastInSync, CannotCopy: cannotCopy, Since: now}
+		}
+		if sizes.isThrottled {
+			c.Throttled = now
 		}
 		if !cannotCopy && !sizes.isUnknown {
 			advanceCatchUp(&c, sizes, now)
@@ -82,6 +86,8 @@ func (l *laggingSizes) add(s *cluster.Snapshot, t *cluster.Topic, p *cluster.Par
 	l.bytes += copied
 	l.gap += left
 	l.isUnknown = l.isUnknown || !isKnown || hasStaleSizes(s, broker) || hasStaleSizes(s, p.Leader)
+	_, isThrottled := s.ThrottleOfCopy(t, p, broker)
+	l.isThrottled = l.isThrottled || isThrottled
 
 	end := s.Replication.LogEnds[cluster.ReplicaOf(t, p, broker)]
 	topic := l.topics[t.Name]

@@ -11,7 +11,7 @@ import (
 
 // stuckFollowers returns since when each broker has copied nothing that its out-of-sync replicas lack. A replica that
 // has reached the high watermark lacks nothing. Brokers with a replica whose log end is unknown start over, and so do
-// those whose out-of-sync replicas or their leaders have changed. It also returns the checksums that show this.
+// those whose out-of-sync replicas, leaders or throttles have changed. It also returns the checksums that show this.
 func stuckFollowers(previous, next *cluster.Snapshot) (since map[int32]time.Time, checksums map[int32]uint32) {
 	if next.Summary == nil || len(next.Summary.LaggingLinks) == 0 {
 		return nil, nil
@@ -27,6 +27,9 @@ func stuckFollowers(previous, next *cluster.Snapshot) (since map[int32]time.Time
 		for _, id := range p.MissingReplicas() {
 			name := cluster.NameOf(t, p)
 			checksums[id] = crc32.Update(checksums[id], crc32.IEEETable, fmt.Appendf(nil, "%s %d ", name, p.Leader))
+			if _, isThrottled := next.ThrottleOfCopy(t, p, id); isThrottled {
+				checksums[id] = crc32.Update(checksums[id], crc32.IEEETable, []byte("throttled "))
+			}
 			end, isKnown := next.Replication.LogEnds[cluster.ReplicaOf(t, p, id)]
 			before, wasKnown := previous.Replication.LogEnds[cluster.ReplicaOf(t, p, id)]
 			isCopying := wasKnown && end != before && !isComplete(next, t, p, id)

@@ -90,6 +90,7 @@ func explainLag(d *detect.Detector, p *detect.Finding, suspects replication.Susp
 	case links != "":
 		p.Text = "Replication is lagging " + links
 		p.Reason = "evenkeel cannot tell whether the cause is the leader, the follower or the network between them"
+		p.Advice.Add(awaitUnthrottled(d.Snapshot, followersOf(suspects)))
 		p.Advice.Add(checkFetchers(followersOf(suspects)...), advice.Do("check link", "Check these brokers for connectivity problems, slow disks and high load."))
 		// Restarting one follower does not help a leader that has lost several.
 		if len(suspects.Links) == 1 {
@@ -109,6 +110,7 @@ func explainLag(d *detect.Detector, p *detect.Finding, suspects replication.Susp
 
 var (
 	waitIfRestarted = advice.Do("wait if restarted", "If a broker was restarted recently, wait for its replicas to catch up.")
+	waitIfThrottled = advice.Do("wait if throttled", "If a replication throttle was removed recently, wait for the replicas to catch up.")
 	checkFollowers  = advice.Do("check followers", "Check the brokers for slow disks, network problems and high load.")
 	keepLeader      = advice.DataLoss("keep leader", "The leader may have the only complete copy of the data. "+
 		"Do not stop the leader unless evenkeel check --restart reports that it is safe to do so.")
@@ -137,9 +139,20 @@ func explainFollowers(d *detect.Detector, p *detect.Finding, followers []int32) 
 	case len(unexplained) == 0:
 		p.Advice = advice.Join(waitIfRestarted, checkFollowers)
 	default:
-		p.Advice.Add(checkFetchers(unexplained...), checkFollowers, advice.Start("restart if stuck", "If fetcher threads have died, restart the follower "+
+		p.Advice.Add(awaitUnthrottled(d.Snapshot, unexplained), checkFetchers(unexplained...), checkFollowers)
+		p.Advice.Add(advice.Start("restart if stuck", "If fetcher threads have died, restart the follower "+
 			"once evenkeel check --restart reports that it is safe to do so."))
 	}
+}
+
+// awaitUnthrottled returns a step if a follower has not been free of its throttle for long enough to show progress.
+func awaitUnthrottled(s *cluster.Snapshot, followers []int32) advice.Advice {
+	for _, id := range followers {
+		if s.Finished.Sub(s.History.CatchUps[id].Throttled) < cluster.StuckPeriod {
+			return waitIfThrottled
+		}
+	}
+	return advice.Advice{}
 }
 
 // explainFailedDisk names a failed log directory if the only lagging follower has one. ZooKeeper does not show which
