@@ -110,9 +110,16 @@ func (r *pollState) awaitsLogs(id int32) bool {
 }
 
 // markHiddenReplicas keeps a broker that crashes from looking removed because all of its topics are hidden. A broker
-// stays as it is if it has been down and without replicas for longer than it takes to find hidden topics.
+// stays as it is if it has been down and without replicas for longer than it takes to find hidden topics, or if the logs
+// of the other brokers have shown since then that none was hidden.
 func (r *pollState) markHiddenReplicas(mayHideTopics bool) {
-	isOld := func(since time.Time) bool { return !since.IsZero() && r.Started.Sub(since) > maxLogDirAge }
+	if !mayHideTopics {
+		r.reader.allTopicsVisible = r.oldestLogListing()
+	}
+	isOld := func(since time.Time) bool {
+		isChecked := r.Started.Sub(since) > maxLogDirAge || r.reader.allTopicsVisible.After(since)
+		return !since.IsZero() && isChecked
+	}
 	for i := range r.Brokers {
 		b := &r.Brokers[i]
 		hasLeft := isOld(b.DrainedSince) && isOld(b.DownSince)
@@ -128,6 +135,20 @@ func (r *pollState) markHiddenReplicas(mayHideTopics bool) {
 			r.reader.known[b.ID] = known
 		}
 	}
+}
+
+// oldestLogListing returns since when all running brokers have listed only visible logs. It is zero if one has not, or if
+// logs cannot show hidden topics.
+func (r *pollState) oldestLogListing() time.Time {
+	running := cluster.BrokerIDs(r.Snapshot, func(b *cluster.Broker) bool { return !b.IsDown() })
+	if len(running) == 0 || r.Mode != cluster.ModeKRaft || r.Migration().IsRunning {
+		return time.Time{}
+	}
+	var listings []time.Time
+	for _, id := range running {
+		listings = append(listings, r.reader.known[id].LogsVisibleAt)
+	}
+	return slices.MinFunc(listings, time.Time.Compare)
 }
 
 // compareLogs updates the LogsVisibleAt of each known broker.

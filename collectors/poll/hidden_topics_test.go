@@ -116,6 +116,36 @@ func TestHiddenReplicasAreSaved(t *testing.T) {
 	}
 }
 
+// Broker 2 is fenced and looks empty. Soon afterwards, the logs of broker 1 show a hidden topic.
+func TestOnlyCompleteLogsProveRemoval(t *testing.T) {
+	for _, wasListed := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			f := newKRaft()
+			f.identity.LogDirs = true
+			f.logDirs = map[int32][]cluster.LogDir{0: {{Path: "/data"}}, 1: {{Path: "/data"}}}
+			p := kraftPoller(t, f)
+			p.poll(t)
+			if !wasListed {
+				f.fail["log dirs 1"] = errors.New("broken")
+			}
+			// The brokers take turns.
+			listLogs := func() *cluster.Snapshot {
+				time.Sleep(logDirInterval + time.Second)
+				p.poll(t)
+				return p.poll(t)
+			}
+			listLogs()
+
+			delete(f.fail, "log dirs 1")
+			f.logDirs[1] = []cluster.LogDir{{Path: "/data", Logs: map[string]cluster.TopicLogs{"secret": {Replicas: 1}}}}
+			s := listLogs()
+			if isDown := s.Problem(cluster.BrokerKey(2)) != nil; isDown == wasListed {
+				t.Errorf("listed %t: got a problem %t", wasListed, isDown)
+			}
+		})
+	}
+}
+
 // The logs of broker 1 show a hidden topic. Broker 2 stops, and has no visible replicas afterwards.
 func TestOwnLogsProveRemoval(t *testing.T) {
 	logsOf := func(topic string) []cluster.LogDir {

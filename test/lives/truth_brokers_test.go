@@ -59,7 +59,8 @@ func (t *truth) mayHaveHiddenReplicas(b *broker) bool {
 	if t.topicDenied.IsZero() || known == nil || known.removedSince.IsZero() {
 		return false
 	}
-	hasListedLogs := known.served.Sub(known.logsUnknown) > diskAge && t.isRemembered(b)
+	wasPolled := t.isRemembered(b) && len(b.Registrations) > 0 && known.served.Sub(b.Registrations[0]) > t.settings.interval
+	hasListedLogs := wasPolled && known.served.Sub(known.logsUnknown) > diskAge
 	seenRemoved := slices.MaxFunc([]time.Time{known.removedSince, t.stateLost}, time.Time.Compare)
 	return !hasListedLogs && t.topicDenied.Sub(seenRemoved) < diskAge+slack
 }
