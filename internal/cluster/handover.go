@@ -102,33 +102,31 @@ const longLag = 30 * time.Minute
 // checkUnreliable notes the restarts that would make a partition depend on a broker that keeps failing, or that has long
 // been lagging. Idle replicas stay in sync even on a broker that cannot keep up.
 func (s *Snapshot) checkUnreliable(topics []Topic, sets [][]int32, impacts []*RestartImpact) {
-	failing := map[int32]string{}
-	for _, o := range slices.Backward(s.objections) {
-		if o.Forbids&ForbidReplicas != 0 {
-			failing[o.Node] = o.Reason
-		}
-	}
-	// Stopping a broker that counts as failed seems harmless, so the lagging ones must first count as working.
-	checkWithout(s, failing, topics, sets, impacts)
-
-	all := map[int32]string{}
+	unreliable := unreliableBrokers(s)
 	for id, c := range s.History.CatchUps {
-		if s.Finished.Sub(c.Since) >= longLag && !HasCaughtUp(s, id) {
-			all[id] = fmt.Sprintf("broker %d has had out-of-sync replicas since %s", id, InUTC(c.Since))
+		if _, isFound := unreliable[id]; !isFound && s.Finished.Sub(c.Since) >= longLag && !HasCaughtUp(s, id) {
+			reason := fmt.Sprintf("broker %d has had out-of-sync replicas since %s", id, InUTC(c.Since))
+			unreliable[id] = Objection{Unreliability: lagsForLong, Reason: reason}
 		}
 	}
-	maps.Copy(all, failing)
-	if len(all) > len(failing) {
-		checkWithout(s, all, topics, sets, impacts)
+	// Stopping a broker that counts as failed seems harmless, so it must first count as working beside the worse ones.
+	failed := map[int32]string{}
+	for level := range lagsForLong + 1 {
+		before := len(failed)
+		for id, o := range unreliable {
+			if o.Unreliability == level {
+				failed[id] = o.Reason
+			}
+		}
+		if len(failed) > before {
+			checkWithout(s, failed, topics, sets, impacts)
+		}
 	}
 }
 
 // checkWithout predicts the restarts again, as if the brokers in reasons and those in maintenance had already failed.
 func checkWithout(s *Snapshot, reasons map[int32]string, topics []Topic, sets [][]int32, impacts []*RestartImpact) {
 	unreliable := slices.Sorted(maps.Keys(reasons))
-	if len(unreliable) == 0 {
-		return
-	}
 	predicted := newPrediction(s, sets, AsItIs)
 	for _, id := range unreliable {
 		delete(predicted.serving, id)

@@ -18,6 +18,23 @@ const (
 	ForbidRestarts
 )
 
+// Unreliability is why partitions must not depend on a broker, the worst first. The restart of such a broker only waits
+// for brokers that are worse off, so that two of them never wait for each other.
+type Unreliability uint8
+
+const (
+	// KeepsFailing is for a broker that is down, unreachable or without a disk again and again.
+	KeepsFailing Unreliability = iota
+	// KeepsLagging is for a follower with recurring lag, which its leader may be causing.
+	KeepsLagging
+	// Stalled is for a follower that is holding back a high watermark.
+	Stalled
+	// HasFailed is for a broker whose own fault does not recur, such as a broken link.
+	HasFailed
+	// lagsForLong is for a broker that has had out-of-sync replicas for longLag.
+	lagsForLong
+)
+
 // NoNode stands for the whole cluster where the ID of a broker or a KRaft controller is expected.
 const NoNode int32 = -1
 
@@ -29,6 +46,8 @@ type Objection struct {
 	Node     int32
 	Reason   string
 	Severity Severity
+	// Unreliability only applies to ForbidReplicas.
+	Unreliability Unreliability
 	// StillServes is true if the broker serves its in-sync replicas despite the problem.
 	StillServes bool
 	// IsFlapping is true if the problem only counts past restarts or ISR changes.
@@ -60,6 +79,29 @@ func WhyForbidden(s *Snapshot, what Forbidden, node int32, isWaived func(*Object
 // IsForbidden reports whether something is forbidden for a node.
 func IsForbidden(s *Snapshot, what Forbidden, node int32) bool {
 	return WhyForbidden(s, what, node, nil) != ""
+}
+
+// unreliableBrokers returns the worst objection to the replicas of each broker that has one.
+func unreliableBrokers(s *Snapshot) map[int32]Objection {
+	worst := map[int32]Objection{}
+	for _, o := range s.objections {
+		if o.Forbids&ForbidReplicas == 0 {
+			continue
+		}
+		if old, isFound := worst[o.Node]; !isFound || o.Unreliability < old.Unreliability {
+			worst[o.Node] = o
+		}
+	}
+	return worst
+}
+
+// isWorseOff reports whether a broker is less reliable than one of some nodes.
+func isWorseOff(unreliable map[int32]Objection, broker int32, nodes []int32) bool {
+	o, isUnreliable := unreliable[broker]
+	return isUnreliable && slices.ContainsFunc(nodes, func(id int32) bool {
+		own, isFound := unreliable[id]
+		return !isFound || o.Unreliability < own.Unreliability
+	})
 }
 
 // withoutOwnLinks returns a snapshot without the objections that only the links of one stopping broker cause, or s if

@@ -129,6 +129,8 @@ type Recurrence struct {
 	IsAbsent bool `json:"absent,omitempty"`
 	// Nodes are the brokers or KRaft controllers at which the problem keeps occurring.
 	Nodes []int32 `json:"nodes,omitempty"`
+	// Failing are the Nodes whose own fault recurs. The others only have a part in a recurring outage.
+	Failing []int32 `json:"-"`
 }
 
 // IsPresent reports whether the last poll has found a problem.

@@ -281,8 +281,7 @@ func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
 	if others := otherAnnouncedNodes(s, nodes); len(others) > 0 {
 		impact.OthersNotReady = whyAnnounced(s, others[0])
 	}
-	// Two brokers that keep failing must not wait for each other forever.
-	stopsReliableNode := slices.ContainsFunc(nodes, func(id int32) bool { return !IsForbidden(s, ForbidReplicas, id) })
+	unreliable := unreliableBrokers(s)
 	for i := range s.Brokers {
 		b := &s.Brokers[i]
 		if slices.Contains(nodes, b.ID) || impact.OthersNotReady != "" || s.IsDecommissioned(b) || s.hasStayedRemoved(b) {
@@ -296,8 +295,8 @@ func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
 			impact.awaited = b
 		case awaited.Count > 0:
 			impact.OthersNotReady = fmt.Sprintf("%s is not in sync for %s (%s)", b.Name(), Partitions(awaited.Count, "", ""), awaited)
-		case stopsReliableNode && IsForbidden(s, ForbidReplicas, b.ID):
-			impact.OthersNotReady = WhyForbidden(s, ForbidReplicas, b.ID, nil)
+		case isWorseOff(unreliable, b.ID, nodes):
+			impact.OthersNotReady = unreliable[b.ID].Reason
 		// These releases do not record whether a replica that a reassignment names is new, or is catching up.
 		case s.IsOlderThan("2.4") && s.isAdding(b.ID):
 			impact.OthersNotReady = b.Name() + " is not in sync for a partition that is being moved"

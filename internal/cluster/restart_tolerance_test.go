@@ -1,6 +1,7 @@
 package cluster_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -186,6 +187,24 @@ func TestLongLagAllowsNoRestart(t *testing.T) {
 		cluster.SetObjections(s, []cluster.Objection{{Forbids: cluster.ForbidReplicas, Node: 4, Reason: "it keeps failing"}})
 		if impact := s.RestartImpact(3); verdictOf(impact) == cluster.Healthy {
 			t.Errorf("after %s: %+v", lag, impact)
+		}
+	}
+}
+
+// Brokers 3 and 4 are both unreliable, and the partition needs one of them.
+func TestUnreliableBrokerWaitsForWorseOne(t *testing.T) {
+	levels := []cluster.Unreliability{cluster.KeepsFailing, cluster.KeepsLagging, cluster.Stalled, cluster.HasFailed}
+	for _, own := range levels {
+		for _, other := range levels {
+			s := toleranceSnapshot("", clustertest.Part(0, []int32{2, 4, 3}, 2, []int32{2, 4, 3}))
+			cluster.SetObjections(s, []cluster.Objection{
+				{Forbids: cluster.ForbidReplicas, Node: 3, Unreliability: own, Reason: "it is unreliable"},
+				{Forbids: cluster.ForbidReplicas, Node: 4, Unreliability: cluster.HasFailed, Reason: "its link is broken"},
+				{Forbids: cluster.ForbidReplicas, Node: 4, Unreliability: other, Reason: "it is unreliable too"},
+			})
+			name := fmt.Sprintf("level %d beside level %d", own, other)
+			clustertest.Equal(t, name+" is refused", s.RestartImpact(3).UnfitLeader != "", other < own)
+			clustertest.Equal(t, name+" waits in a roll", s.RollingRestartImpact(3).OthersNotReady != "", other < own)
 		}
 	}
 }

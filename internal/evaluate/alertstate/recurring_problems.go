@@ -59,8 +59,12 @@ func (p *Finding) markRecurring(recurring []*failure, now time.Time) {
 	for _, f := range recurring {
 		// The latest occurrence may have had another cause.
 		p.Brokers = slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Brokers, f.Sample.Brokers))))
-		if id, isNode := f.nodeID(); isNode && !slices.Contains(p.Recurrence.Nodes, id) {
+		id, isNode := f.nodeID()
+		if isNode && !slices.Contains(p.Recurrence.Nodes, id) {
 			p.Recurrence.Nodes = append(p.Recurrence.Nodes, id)
+		}
+		if isNode && !isStage(f.Alert) {
+			p.Recurrence.Failing = append(p.Recurrence.Failing, id)
 		}
 	}
 	p.Since = f.total().Since

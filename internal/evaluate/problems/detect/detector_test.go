@@ -24,3 +24,14 @@ func TestSteadyForecast(t *testing.T) {
 		clustertest.Equal(t, "forecast", p.Steady.Text, "Full within "+want)
 	}
 }
+
+// The follower of a broken link may still be replicating from other leaders, so it must wait for a stalled one.
+func TestStalledLinkIsWorseThanBrokenOne(t *testing.T) {
+	stalled := map[cluster.Link]bool{{Leader: 1, Follower: 2}: true}
+	want := map[int32]cluster.Unreliability{2: cluster.Stalled, 4: cluster.HasFailed}
+	for _, o := range linkObjections(stalled, []cluster.Link{{Leader: 3, Follower: 4}}) {
+		if o.Forbids&cluster.ForbidReplicas != 0 && o.Unreliability != want[o.Node] {
+			t.Errorf("got %+v, want level %d", o, want[o.Node])
+		}
+	}
+}

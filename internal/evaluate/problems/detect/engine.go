@@ -41,7 +41,7 @@ func (e *Engine) Update(s *cluster.Snapshot, c Settings) alertstate.Result {
 	builtIn.IsBuiltIn = true
 	builtIn.Alerts = BuiltInAlerts
 	builtIn.ignores = func(key cluster.ProblemKey) bool { return !c.Kinds.Of(key).affectsObjections() }
-	objections := objectionsOf(c.Kinds, e.builtIn.run(builtIn).Current, c.Alerts, s.Finished)
+	objections := objectionsOf(s, c.Kinds, e.builtIn.run(builtIn).Current, c.Alerts)
 	cluster.SetObjections(s, append(objections, linkObjections(s.Replication.Stalled, s.History.BrokenLinks)...))
 
 	configured := e.newDetector(s, c)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -39,18 +38,18 @@ func Because(reason string) func(*cluster.Problem) string {
 
 // objectionsOf returns what problems forbid. They must have been found with the built-in alert settings. If the
 // configured table overrides a problem's alert, the user may not see the problem, so the reason mentions that.
-func objectionsOf(kinds Table, problems []cluster.Problem, configured alert.Table, now time.Time) (all []cluster.Objection) {
+func objectionsOf(s *cluster.Snapshot, kinds Table, problems []cluster.Problem, configured alert.Table) (all []cluster.Objection) {
 	for i := range problems {
 		p := &problems[i]
 		forbids := kinds.Of(p.Key).Forbids
 		// Only an override can dismiss a problem that evenkeel may no longer check, so its objection has to expire.
-		if cluster.IsLongUnchecked(p, now) {
+		if cluster.IsLongUnchecked(p, s.Finished) {
 			continue
 		}
 		if forbids.OnlyIfCritical && alert.DefaultSeverity(p.Alert) != "critical" {
 			continue
 		}
-		for _, o := range slices.Concat(forbids.plainObjections(p), forbids.recurringObjections(p)) {
+		for _, o := range slices.Concat(forbids.plainObjections(p), forbids.recurringObjections(s, p)) {
 			o.Severity = p.Severity
 			o.StillServes = forbids.StillServes
 			o.IsFlapping = forbids.IsFlapping
@@ -77,7 +76,7 @@ func (f *Prohibition) plainObjections(p *cluster.Problem) (all []cluster.Objecti
 	return all
 }
 
-func (f *Prohibition) recurringObjections(p *cluster.Problem) (all []cluster.Objection) {
+func (f *Prohibition) recurringObjections(s *cluster.Snapshot, p *cluster.Problem) (all []cluster.Objection) {
 	if f.IfRecurring == 0 || p.Recurrence == nil {
 		return nil
 	}
@@ -85,7 +84,16 @@ func (f *Prohibition) recurringObjections(p *cluster.Problem) (all []cluster.Obj
 		return []cluster.Objection{{Forbids: f.IfRecurring, Node: cluster.NoNode, Reason: "the problem " + p.Alert + " keeps recurring"}}
 	}
 	for _, id := range p.Recurrence.Nodes {
-		all = append(all, cluster.Objection{Forbids: f.IfRecurring, Node: id, Reason: fmt.Sprintf("broker %d has the recurring problem %s", id, p.Alert)})
+		o := cluster.Objection{Forbids: f.IfRecurring, Node: id, Reason: fmt.Sprintf("broker %d has the recurring problem %s", id, p.Alert)}
+		switch {
+		case !slices.Contains(p.Recurrence.Failing, id):
+			o.Unreliability = cluster.HasFailed
+		case f.IsLag:
+			o.Unreliability = cluster.KeepsLagging
+		default:
+			o.Unreliability = cluster.KeepsFailing
+		}
+		all = append(all, o)
 	}
 	return all
 }
@@ -95,7 +103,9 @@ func (f *Prohibition) recurringObjections(p *cluster.Problem) (all []cluster.Obj
 func linkObjections(stalled map[cluster.Link]bool, broken []cluster.Link) (all []cluster.Objection) {
 	for _, link := range slices.Concat(slices.SortedFunc(maps.Keys(stalled), cluster.CompareLinks), broken) {
 		state := "was broken when last used"
+		unreliability := cluster.HasFailed
 		if stalled[link] {
+			unreliability = cluster.Stalled
 			state = "is stalled"
 		}
 		// A restart of one end may be the fix, so the other end can still take over, unless it lacks messages right now.
@@ -106,12 +116,13 @@ func linkObjections(stalled map[cluster.Link]bool, broken []cluster.Link) (all [
 			Severity:    cluster.SeverityWarning,
 			StillServes: true,
 		}, cluster.Objection{
-			Forbids:     cluster.ForbidLeading | cluster.ForbidReplicas,
-			Node:        link.Follower,
-			Reason:      fmt.Sprintf("broker %d has a replication link from broker %d that %s", link.Follower, link.Leader, state),
-			Severity:    cluster.SeverityWarning,
-			StillServes: !stalled[link],
-			IsLag:       true,
+			Forbids:       cluster.ForbidLeading | cluster.ForbidReplicas,
+			Node:          link.Follower,
+			Reason:        fmt.Sprintf("broker %d has a replication link from broker %d that %s", link.Follower, link.Leader, state),
+			Severity:      cluster.SeverityWarning,
+			StillServes:   !stalled[link],
+			IsLag:         true,
+			Unreliability: unreliability,
 		})
 	}
 	return all
