@@ -14,6 +14,8 @@ type brokerTruth struct {
 	// cutFrom contains when the broker was last cut off from each leader, and ownFault when it was last down or slow.
 	cutFrom  map[int32]time.Time
 	ownFault time.Time
+	// failures contains the past of its faults, by alert.
+	failures map[string]*pastFailure
 
 	// served is when it has served last.
 	served time.Time
@@ -34,11 +36,12 @@ type brokerTruth struct {
 }
 
 func (t *truth) observePast(b *broker) {
-	known := cmp.Or(t.brokers[b], &brokerTruth{})
+	known := cmp.Or(t.brokers[b], &brokerTruth{failures: map[string]*pastFailure{}})
 	t.brokers[b] = known
 	t.observeRestarts(b, known)
 	t.observeService(b, known)
 	t.observeMode(b, known)
+	t.observePastFailures(b)
 	t.observeHiddenLogs(b, known)
 }
 

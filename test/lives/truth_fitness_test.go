@@ -116,14 +116,75 @@ func (t *truth) unreliableWithout(leader *broker) []int32 {
 	})
 }
 
-// mayKeepFailing reports whether the replicas of a broker have failed more than once, with no break of six delays since.
-func (t *truth) mayKeepFailing(b *broker) bool {
-	for _, f := range t.recurrence.faults {
-		if f.broker == b && f.hasReturned {
-			return true
-		}
+// pastFailure is the past of one way in which a broker can fail, whether or not it demands an alert.
+type pastFailure struct {
+	occurrences periods
+	// announced is when it was last present during the broker's maintenance.
+	announced time.Time
+	// mayRecurUntil is how long evenkeel may treat it as recurring.
+	mayRecurUntil time.Time
+	// countsMaintenance is true if an announced occurrence has helped to make it so.
+	countsMaintenance bool
+}
+
+func (f *pastFailure) mayRecur() bool { return time.Now().Before(f.mayRecurUntil) }
+
+// observe lets the fault recur once it may have been seen for two delays within six, with at most one delay for each
+// occurrence. A poll can make an occurrence look longer, and so can a time in which evenkeel cannot check it.
+func (f *pastFailure) observe(isPresent, isHidden bool, delay time.Duration) {
+	window := 6*delay + slack
+	wasPresent := f.occurrences.isTrue()
+	f.occurrences = f.occurrences.observe(isPresent || wasPresent && isHidden, window)
+	switch {
+	case f.mayRecur() && isHidden:
+	case !wasPresent && !isPresent:
+		return
+	case f.mayRecur():
+	case f.occurrences.total(window, 2*time.Minute, delay) >= 2*delay:
+		f.countsMaintenance = time.Since(f.announced) < window
+	default:
+		return
 	}
-	return false
+	f.mayRecurUntil = time.Now().Add(2*delay + slack)
+}
+
+// observePastFailures follows the faults that take the replicas of a broker out of service.
+func (t *truth) observePastFailures(b *broker) {
+	mayLookRegistered := b.IsRegistered || t.isObstructed()
+	present := map[string]bool{
+		about("KafkaBrokerDown", b.ID):        !b.Serves(),
+		about("KafkaBrokerUnreachable", b.ID): !b.IsReachable() && mayLookRegistered,
+		about("KafkaLogDirOffline", b.ID):     slices.ContainsFunc(b.Disks, func(d *disk) bool { return d.HasFailed }),
+		"KafkaUnderReplicated":                b.IsRegistered && t.hasLaggingReplica(b),
+	}
+	failures := t.brokers[b].failures
+	for alert, isPresent := range present {
+		if failures[alert] == nil {
+			failures[alert] = &pastFailure{}
+		}
+		if isPresent && t.mayBeAnnounced(node{broker: b}) {
+			failures[alert].announced = time.Now()
+		}
+		failures[alert].observe(isPresent, t.hides(alert), recurringDelay(alert))
+	}
+}
+
+// mayKeepFailing reports whether evenkeel may rightly see a recurring fault of a broker's own.
+func (t *truth) mayKeepFailing(b *broker) bool {
+	return slices.ContainsFunc(t.pastFailures(b), (*pastFailure).mayRecur)
+}
+
+// mayRecurWithMaintenance reports whether a fault of a broker may be recurring if its maintenance is counted. That
+// causes no alert, but an announcement must not allow a restart that would be refused without it.
+func (t *truth) mayRecurWithMaintenance(b *broker) bool {
+	return slices.ContainsFunc(t.pastFailures(b), func(f *pastFailure) bool { return f.mayRecur() && f.countsMaintenance })
+}
+
+func (t *truth) pastFailures(b *broker) []*pastFailure {
+	if known := t.brokers[b]; known != nil {
+		return slices.Collect(maps.Values(known.failures))
+	}
+	return nil
 }
 
 // unreliableControllers returns the KRaft controllers that keep failing.

@@ -14,6 +14,8 @@ type periods []period
 type period struct {
 	start, end time.Time
 	isOver     bool
+	// isResumed is true if it was also true since the period before, but hidden.
+	isResumed bool
 }
 
 // observe notes whether it is true now, and forgets what has ended more than some time ago.
@@ -32,11 +34,18 @@ func (all periods) observe(isTrue bool, memory time.Duration) periods {
 
 func (all periods) isTrue() bool { return len(all) > 0 && !all[len(all)-1].isOver }
 
-// total adds up the periods within a window. It changes the length of each by a margin, and then limits it.
+// total adds up the periods within a window. It changes the length of each by a margin, and then limits it. A resumed
+// period shares its limit with the one before.
 func (all periods) total(window, margin, limit time.Duration) (sum time.Duration) {
+	left := limit
 	for _, p := range all {
+		if !p.isResumed {
+			left = limit
+		}
 		length := min(p.end.Sub(p.start), window-time.Since(p.end))
-		sum += min(max(length+margin, 0), limit)
+		counted := min(max(length+margin, 0), left)
+		left -= counted
+		sum += counted
 	}
 	return sum
 }
@@ -57,8 +66,8 @@ type recurrenceTruth struct {
 type pastFault struct {
 	fault
 	visible periods
-	// hasReturned is true once the fault has returned within six delays, however long it has lasted since.
-	hasReturned bool
+	// isInterrupted is true while the fault has been hidden ever since its last visible period.
+	isInterrupted bool
 	// unplanned contains the visible periods that no planned restart explained when the fault was last present.
 	unplanned periods
 	// recursUntil is how long elections and restart checks must treat the fault like a steady one.
@@ -106,8 +115,7 @@ func (t *truth) demandRecurring() {
 		current := t.faults[what]
 		goesOn := f.visible.isTrue() && t.recurrence.lagsWithOthers[what]
 		isVisible := current != nil && !current.isHidden
-		f.visible = f.visible.observe(isVisible || goesOn, 6*delay)
-		f.hasReturned = f.hasReturned || len(f.visible) > 1
+		f.observeVisible(isVisible || goesOn, current != nil, 6*delay)
 		if len(f.visible) == 0 {
 			delete(past, what)
 			continue
@@ -127,6 +135,17 @@ func (t *truth) demandRecurring() {
 			t.faults[what+", again and again"].isAbsent = !f.visible.isTrue()
 		}
 	}
+}
+
+// observeVisible adds to the visible periods. A fault that other faults hide for a while has still occurred only once.
+func (f *pastFault) observeVisible(isVisible, isPresent bool, memory time.Duration) {
+	wasVisible := f.visible.isTrue()
+	f.visible = f.visible.observe(isVisible, memory)
+	if isVisible && f.isInterrupted {
+		f.visible[len(f.visible)-1].isResumed = true
+	}
+	isSameOccurrence := wasVisible || f.isInterrupted
+	f.isInterrupted = isSameOccurrence && isPresent && !isVisible
 }
 
 // overlooked returns how much of each occurrence of a fault evenkeel may be unable to see.
