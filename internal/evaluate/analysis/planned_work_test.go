@@ -302,6 +302,8 @@ func TestMaintenance(t *testing.T) {
 		g.start(2)
 		g.expect()
 		clustertest.Equal(t, "is unreliable", cluster.IsForbidden(g.last, cluster.ForbidReplicas, 2), true)
+		reason := cluster.WhyForbidden(g.last, cluster.ForbidReplicas, 2, nil)
+		clustertest.Equal(t, "reason", reason, "broker 2 has the recurring problem KafkaBrokerDown (counting its maintenance)")
 	})
 	t.Run("crashes after it alert", func(t *testing.T) {
 		g := newStage(t, "")

@@ -93,6 +93,10 @@ func (f *Prohibition) recurringObjections(s *cluster.Snapshot, p *cluster.Proble
 		default:
 			o.Unreliability = cluster.KeepsFailing
 		}
+		// The status page may not show the problem as recurring, because maintenance excuses occurrences there.
+		if cluster.InAnnouncedRestart(s, cluster.NodeName(id), p.Since) {
+			o.Reason += " (counting its maintenance)"
+		}
 		all = append(all, o)
 	}
 	return all
