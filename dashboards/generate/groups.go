@@ -165,7 +165,7 @@ unless group by (consumergroup) (kafka_consumergroup_current_offset_sum{} unless
 }
 
 func ignoredLagTable() *table.PanelBuilder {
-	const description = "Lag that the graphs above leave out. An unused group looks retired, and a quiet one matches groups.quiet. " +
+	const description = "Lag that the graphs above leave out. An unused group has long stopped consuming, and a quiet one matches groups.quiet. " +
 		"A group has offsets in an old_topic, but only consumes others. In its first minutes, evenkeel may be undecided whether a group is unused."
 	return whenEmpty(grid("Unused groups, and other lag that does not count", description, "Why",
 		column{header: "Group", label: "consumergroup", config: link("groups", "consumergroup")},

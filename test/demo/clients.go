@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	topic        = "orders"
-	activeGroup  = "billing"
-	retiredGroup = "old-reports"
+	topic       = "orders"
+	activeGroup = "billing"
+	unusedGroup = "old-reports"
 )
 
 // isKafka09 reports whether the cluster runs Kafka 0.9, which has no message timestamps.
@@ -35,8 +35,8 @@ func clientConfig(c *testbed.Cluster) *sarama.Config {
 	return conf
 }
 
-// addRetiredGroup creates a group whose oldest unread message is three days old.
-func addRetiredGroup(ctx context.Context, c *testbed.Cluster) error {
+// addUnusedGroup creates a group whose oldest unread message is three days old.
+func addUnusedGroup(ctx context.Context, c *testbed.Cluster) error {
 	producer, err := sarama.NewSyncProducer(c.Bootstrap(), clientConfig(c))
 	if err != nil {
 		return err
@@ -52,7 +52,7 @@ func addRetiredGroup(ctx context.Context, c *testbed.Cluster) error {
 		if err != nil {
 			return err
 		}
-		if err := c.CommitOffset(ctx, retiredGroup, topic, partition, offset); err != nil {
+		if err := c.CommitOffset(ctx, unusedGroup, topic, partition, offset); err != nil {
 			return err
 		}
 	}

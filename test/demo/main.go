@@ -125,14 +125,14 @@ func startCluster(ctx context.Context, kafka string) (*testbed.Cluster, error) {
 	return testbed.Start(ctx, spec)
 }
 
-// startTraffic creates the topic and the retired group, and starts a producer.
+// startTraffic creates the topic and the unused group, and starts a producer.
 func startTraffic(ctx context.Context, c *testbed.Cluster) (*testbed.Producer, error) {
 	if err := c.CreateTopic(ctx, topic, [][]int32{{0, 1}, {1, 0}}); err != nil {
 		return nil, err
 	}
 	if !isKafka09(c) {
-		if err := addRetiredGroup(ctx, c); err != nil {
-			return nil, fmt.Errorf("create group %s: %w", retiredGroup, err)
+		if err := addUnusedGroup(ctx, c); err != nil {
+			return nil, fmt.Errorf("create group %s: %w", unusedGroup, err)
 		}
 	}
 	return c.StartProducer(ctx, topic, 20)

@@ -44,8 +44,8 @@ func (r *receiver) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	}
 	for _, a := range alerts {
 		switch {
-		case a.Labels["consumergroup"] == retiredGroup:
-			r.fail(fmt.Errorf("evenkeel sent an alert for the retired group:\n%s", a))
+		case a.Labels["consumergroup"] == unusedGroup:
+			r.fail(fmt.Errorf("evenkeel sent an alert for the unused group:\n%s", a))
 		case a.Labels["alertname"] == "KafkaConsumerGroupLagging":
 			r.lagging.Store(a)
 		}

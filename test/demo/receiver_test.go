@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestAlertForRetiredGroupEndsDemo(t *testing.T) {
+func TestAlertForUnusedGroupEndsDemo(t *testing.T) {
 	ctx, fail := context.WithCancelCause(t.Context())
 	defer fail(nil)
 	r := &receiver{fail: fail}
@@ -22,8 +22,8 @@ func TestAlertForRetiredGroupEndsDemo(t *testing.T) {
 	if !r.isFiring() || ctx.Err() != nil {
 		t.Fatalf("after an alert for the active group: firing %t, error %v", r.isFiring(), ctx.Err())
 	}
-	send(retiredGroup)
+	send(unusedGroup)
 	if ctx.Err() == nil {
-		t.Error("the demo continues after an alert for the retired group")
+		t.Error("the demo continues after an alert for the unused group")
 	}
 }

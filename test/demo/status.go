@@ -182,8 +182,8 @@ func (v status) String() string {
 	line("brokers", "%s", strings.Join(brokers, "; "))
 	line(topic, "leaders [%s], ISR sizes [%s]", v.leaders(), v.isr())
 	line(activeGroup, "lag %s", v.lag(activeGroup))
-	if g := v.Groups[retiredGroup]; g.Abandoned {
-		line(retiredGroup, "lag %s, no alert: %s", v.lag(retiredGroup), g.Exemption)
+	if g := v.Groups[unusedGroup]; g.Abandoned {
+		line(unusedGroup, "lag %s, no alert: %s", v.lag(unusedGroup), g.Exemption)
 	}
 	for _, t := range v.Troubles {
 		line(t.Severity, "%s", t.Text)

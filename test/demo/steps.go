@@ -126,20 +126,20 @@ func quorumSteps(c *testbed.Cluster) []step {
 }
 
 func consumerStep(c *testbed.Cluster, stop func() error, r *receiver) step {
-	retired := "Group " + retiredGroup + " is three days behind, but evenkeel recognizes it as retired and sends no alert."
+	unused := "Group " + unusedGroup + " is three days behind, but evenkeel recognizes it as unused and sends no alert."
 	if isKafka09(c) {
-		retired = "The demo cannot show a retired group here, because Kafka 0.9 has no message timestamps."
+		unused = "The demo cannot show an unused group here, because Kafka 0.9 has no message timestamps."
 	}
 	return step{
 		name: "Stop the consumer of group " + activeGroup + ".",
 		page: "/groups",
-		look: "The group falls behind and alerts, here within a minute (by default, after 20 minutes).\n   " + retired,
+		look: "The group falls behind and alerts, here within a minute (by default, after 20 minutes).\n   " + unused,
 		do:   func(context.Context) error { return stop() },
 		done: func(v status) bool {
 			if !r.isFiring() {
 				return false
 			}
-			return isKafka09(c) || v.Groups[retiredGroup].Abandoned
+			return isKafka09(c) || v.Groups[unusedGroup].Abandoned
 		},
 		showsLag: true,
 	}

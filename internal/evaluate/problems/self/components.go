@@ -80,7 +80,7 @@ var componentProblems = map[cluster.Component]struct {
 	},
 	cluster.ComponentSavedGroups: {
 		text:   "evenkeel's state file has no room for all consumer groups",
-		effect: "after a restart, evenkeel may take a stopped group for a retired one, and has to relearn schedules",
+		effect: "after a restart, evenkeel may take a stopped group for an unused one, and has to relearn schedules",
 		advice: advice.Do("make room for groups", "Raise the memory limit or GOMEMLIMIT, or add short-lived groups to groups.exclude."),
 	},
 	cluster.ComponentStateDirectory: {
