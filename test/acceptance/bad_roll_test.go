@@ -30,7 +30,7 @@ func TestBadRoll(t *testing.T) {
 		for partition := range int32(4) {
 			must(t, c.Produce(ctx, "busy", partition, 10))
 		}
-		createOffsetsTopic(t, c, "busy")
+		must(t, c.CreateOffsetsTopic(t.Context()))
 		var repair func() error
 		_, file := startWithAdmin(t, c, "mode: off", filepath.Join(t.TempDir(), "state.json"))
 		restarted, out, err := runRollingRestart(t, c, documentedScript(t), file, func() {
@@ -80,7 +80,7 @@ func TestRollWithHiddenLimit(t *testing.T) {
 		clusters.add(c, "c", "SECURE", "", "{mechanism: PLAIN, username: evenkeel, password: right}")
 		file := tempFile(t, fmt.Sprintf("state_file: %q\nclusters:\n%s", filepath.Join(t.TempDir(), "state.json"), clusters.String()))
 		must(t, c.CreateTopic(ctx, "busy", [][]int32{{0, 1, 2}, {0, 2, 1}, {0, 1, 2}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}}))
-		createOffsetsTopic(t, c, "busy")
+		must(t, c.CreateOffsetsTopic(t.Context()))
 		_, err := c.StartProducer(ctx, "busy", 50)
 		must(t, err)
 		start(t, "--config.file="+file)
@@ -122,11 +122,4 @@ func TestRollWithHiddenLimit(t *testing.T) {
 			t.Errorf("broker 0 leads %d partitions with traffic: %+v", led, busy)
 		}
 	})
-}
-
-// createOffsetsTopic commits an offset. Otherwise the first election would create __consumer_offsets for its lock, and
-// the broker under test would lead some of its partitions.
-func createOffsetsTopic(t *testing.T, c *testbed.Cluster, topic string) {
-	t.Helper()
-	must(t, c.CommitOffset(t.Context(), "stopped", topic, 0, 0))
 }

@@ -30,7 +30,7 @@ func TestBrokerMaintenance(t *testing.T) {
 		c := testbed.StartT(t, withShortTrials(spec))
 		must(t, c.CreateTopic(t.Context(), "test", [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}}))
 		must(t, c.CreateTopic(t.Context(), "idle", [][]int32{{0, 1, 2}}))
-		createOffsetsTopic(t, c, "test")
+		must(t, c.CreateOffsetsTopic(t.Context()))
 		_, err := c.StartProducer(t.Context(), "test", 10)
 		must(t, err)
 		playScenes(t, c, []maintenanceScene{

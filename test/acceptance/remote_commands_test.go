@@ -47,7 +47,7 @@ func TestRemoteCommands(t *testing.T) {
 		for _, topic := range []string{"busy", "idle"} {
 			must(t, c.CreateTopic(ctx, topic, [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}}))
 		}
-		createOffsetsTopic(t, c, "idle")
+		must(t, c.CreateOffsetsTopic(t.Context()))
 		h := newOutsideHost(t, c)
 		h.startInstance(t)
 		t.Run("Kafka is unreachable", h.testUnreachableKafka)

@@ -24,7 +24,7 @@ func TestReplicasBehindProxy(t *testing.T) {
 	t.Parallel()
 	c := testbed.StartT(t, withShortTrials(testbed.Spec{Kafka: "4.4.0", Brokers: 3, Properties: map[string]string{"min.insync.replicas": "2"}}))
 	must(t, c.CreateTopic(t.Context(), "test", [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}}))
-	createOffsetsTopic(t, c, "test")
+	must(t, c.CreateOffsetsTopic(t.Context()))
 	_, err := c.StartProducer(t.Context(), "test", 10)
 	must(t, err)
 	r := startReplicas(t, fmt.Sprintf("brokers: [%s]", strings.Join(c.Bootstrap(), ", ")))
@@ -63,7 +63,7 @@ func TestReplicasWithoutGroupACL(t *testing.T) {
 		Users:     map[string]string{"monitor": "right"},
 	})
 	must(t, c.CreateTopic(t.Context(), "test", [][]int32{{0}}))
-	createOffsetsTopic(t, c, "test")
+	must(t, c.CreateOffsetsTopic(t.Context()))
 	leastPrivileges(t, c, "monitor")
 	r := startReplicas(t, fmt.Sprintf("brokers: [%s], sasl: {mechanism: PLAIN, username: monitor, password: right}", c.Listener("SECURE")[0]))
 

@@ -160,6 +160,18 @@ func (c *Cluster) CommitOffset(ctx context.Context, group, topic string, partiti
 	return nil
 }
 
+// CreateOffsetsTopic makes the brokers create __consumer_offsets. Unlike a commit, it leaves no group that could fall
+// behind. Without this topic, the first election would create it for its lock, and place leaders on every broker.
+func (c *Cluster) CreateOffsetsTopic(ctx context.Context) error {
+	err := c.withClient(ctx, func(client sarama.Client) error {
+		return c.waitFor(ctx, "find a coordinator", func() error { return client.RefreshCoordinator("testbed") })
+	})
+	if err != nil {
+		return fmt.Errorf("testbed: create the offsets topic: %w", err)
+	}
+	return nil
+}
+
 // commit makes one attempt after refreshing the coordinator.
 func commit(client sarama.Client, request *sarama.OffsetCommitRequest, topic string, partition int32) error {
 	if err := client.RefreshCoordinator(request.ConsumerGroup); err != nil {
