@@ -146,6 +146,7 @@ func (fs *failures) record(d *Detection, problems []*Finding, isFirstPoll bool) 
 		}
 	}
 	r.recordMasked(problems)
+	r.discountAnnounced(problems)
 	for id, f := range fs.all {
 		// Without the ISRs, nothing shows that partitions have recovered.
 		isUnknown := f.IsPresent && d.Offline == nil && (f.Alert == alert.Offline.Name || f.Alert == alert.UnderMinISR.Name)
@@ -234,6 +235,21 @@ func (r *recorder) recordMasked(problems []*Finding) {
 		if f.IsMasked && i >= 0 {
 			r.isFound[f] = true
 			r.cases = append(r.cases, absentCase(f, problems[i], r.d.Alerts))
+		}
+	}
+}
+
+// discountAnnounced empties the occurrences that an announcement of maintenance has just ended. Otherwise one outage
+// would count twice, and so as recurring, if it outlasts the maintenance.
+func (r *recorder) discountAnnounced(problems []*Finding) {
+	for _, p := range problems {
+		if p.Excuse.Rule != cluster.RuleMaintenance {
+			continue
+		}
+		for _, f := range r.all {
+			if f.Problem == p.Key && f.IsPresent && !r.isFound[f] && !f.IsRecurring {
+				f.last().Start = r.d.Snapshot.Started
+			}
 		}
 	}
 }
