@@ -270,6 +270,10 @@ func (p *program) getJSON(path string, into any) {
 // slowdown is the factor by which timeouts are extended, because the machine may be busy.
 const slowdown = 5
 
+// slowBrokerWait is how long to wait for something that KafkaBrokerSlow forbids. On a busy machine, a broker can really be
+// slow, and it counts as slow for 80 seconds after its last slow response.
+const slowBrokerWait = 4 * time.Minute
+
 // waitFor waits until check returns nil, and fails the test with the last error after slowdown
 // times limit, but at least a minute.
 func (p *program) waitFor(what string, limit time.Duration, check func() error) {

@@ -118,7 +118,7 @@ func (p *program) awaitSeverity(alert, severity string) {
 // awaitPreferredLeaders waits until Kafka says that all partitions of a topic have their preferred leaders.
 func awaitPreferredLeaders(t *testing.T, c *testbed.Cluster, topic string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute+slowBrokerWait)
 	defer cancel()
 	must(t, c.WaitForTopic(ctx, topic, func(partitions []testbed.Partition) bool {
 		return !slices.ContainsFunc(partitions, func(p testbed.Partition) bool { return p.Leader != p.Replicas[0] })

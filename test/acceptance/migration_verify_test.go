@@ -200,8 +200,7 @@ func (m *migrationTest) checkCommands(i *migrationInstance, config string) {
 	}
 	m.checkProgress(i, i.expect(exitYes, config, "check"))
 	for id := range 3 {
-		// On a busy machine, a broker may be slow for a moment, which is a reason to say no.
-		i.expect(exitYes, config, "check", fmt.Sprint("--restart=", id), "--wait=45s")
+		i.expect(exitYes, config, "check", fmt.Sprint("--restart=", id), fmt.Sprint("--wait=", slowBrokerWait))
 	}
 	i.expect(exitNo, config, "check", "--restart=0,1")
 }

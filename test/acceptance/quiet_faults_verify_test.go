@@ -37,7 +37,7 @@ func notifyFrom(t *testing.T, instances ...*program) (*webhookReceiver, *service
 func (p *program) waitForVerdict(verdict string, texts ...string) {
 	p.t.Helper()
 	var said string
-	p.waitFor(verdict, 30*time.Second, func() error {
+	waitForStrict(p.t, verdict, slowBrokerWait, func() error {
 		var status struct{ Clusters []api.Cluster }
 		p.getJSON("/api/v1/clusters", &status)
 		c := status.Clusters[0]

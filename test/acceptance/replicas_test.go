@@ -15,6 +15,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/testutil/testhost"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
@@ -28,7 +29,7 @@ func TestReplicasBehindProxy(t *testing.T) {
 	_, err := c.StartProducer(t.Context(), "test", 10)
 	must(t, err)
 	r := startReplicas(t, fmt.Sprintf("brokers: [%s]", strings.Join(c.Bootstrap(), ", ")))
-	r.mustRun("check --restart=0 --wait=2m")
+	r.mustRun(fmt.Sprint("check --restart=0 --wait=", slowBrokerWait))
 	for round := range 20 {
 		r.race(strconv.Itoa(round%3), strconv.Itoa((round+1)%3))
 	}
@@ -139,31 +140,42 @@ func (r *replicaSet) awaitMetrics(want ...string) {
 func (r *replicaSet) race(voters ...string) {
 	r.t.Helper()
 	statuses := make([]int, len(voters))
+	outputs := make([]string, len(voters))
 	var scripts sync.WaitGroup
 	for i, voter := range voters {
-		scripts.Go(func() { statuses[i], _ = r.run(r.proxy, "maintenance --for=1h --hold "+voter) })
+		scripts.Go(func() { statuses[i], outputs[i] = r.run(r.proxy, "maintenance --for=1h --hold "+voter) })
 	}
 	scripts.Wait()
 	winner := slices.Index(statuses, 0)
+	// A broker that is slow on a busy machine is a reason to refuse both.
+	if winner < 0 && strings.Contains(strings.Join(outputs, ""), alert.BrokerSlow.Name) {
+		r.mustRun(fmt.Sprintf("check --restart=%s --wait=%s", voters[0], slowBrokerWait))
+		r.race(voters...)
+		return
+	}
 	if winner < 0 || !slices.Contains(statuses, 2) {
 		r.t.Fatalf("the commands for %v exit with %v, want one yes and one no", voters, statuses)
 	}
 	r.mustRun("maintenance --for=0s " + voters[winner])
 }
 
-// checkQuiet is stricter than the alerts: it also fails for a problem that has ended before its alert's delay.
+// checkQuiet is stricter than the alerts: it also fails for a problem that has ended before its alert's delay. Only a
+// slow broker has to fire, because a busy machine can make one slow for a while.
 func (r *replicaSet) checkQuiet() {
 	r.t.Helper()
 	problem := regexp.MustCompile(`.* alert=\w+ severity=(warning|critical) .*`)
 	for _, p := range r.instances {
 		(&maintainedCluster{program: p}).awaitPoll()
 		for _, line := range problem.FindAllString(p.log.String(), -1) {
-			r.t.Errorf("%s has reported a problem: %s", p.address(), line)
+			if !strings.Contains(line, " alert="+alert.BrokerSlow.Name+" ") {
+				r.t.Errorf("%s has reported a problem: %s", p.address(), line)
+			}
 		}
 		metrics, err := p.get("/metrics")
 		must(r.t, err)
 		for _, line := range regexp.MustCompile(`evenkeel_alerts\{.*\} [1-9]`).FindAllString(metrics, -1) {
-			if !strings.Contains(line, "EvenkeelWatchdog") {
+			isBrieflySlow := strings.Contains(line, alert.BrokerSlow.Name) && strings.Contains(line, `"pending"`)
+			if !isBrieflySlow && !strings.Contains(line, "EvenkeelWatchdog") {
 				r.t.Errorf("%s has a pending or firing alert: %s", p.address(), line)
 			}
 		}

@@ -64,9 +64,8 @@ func TestUpgradeAndRollback(t *testing.T) {
 // buildRelease builds a commit from the Git history, and returns the path of the binary.
 func buildRelease(t *testing.T, commit string) string {
 	dir := t.TempDir()
-	// The clusters of other tests are already running, and the compiler must not starve them. Without -trimpath, it
-	// finds most libraries in the build cache.
-	script := `git -C ../.. archive --output "$2/source.tar" "$1" && cd "$2" && tar xf source.tar && nice go build -o evenkeel .`
+	// Without -trimpath, the compiler finds most libraries in the build cache, and does not starve the clusters of other tests.
+	script := `git -C ../.. archive --output "$2/source.tar" "$1" && cd "$2" && tar xf source.tar && go build -o evenkeel .`
 	if out, err := exec.Command("sh", "-c", script, "sh", commit, dir).CombinedOutput(); err != nil {
 		t.Fatalf("build commit %s, which needs a clone with the whole history: %v\n%s", commit, err, out)
 	}
