@@ -109,8 +109,8 @@ alerts:
 	await("/kafka", "Broker 2 in cluster prod is down", "Start broker 2")
 	for form := range minimal {
 		awaitMinimal(form, "Broker 2 in cluster prod is down", "Start broker 2")
+		awaitMinimal(form, "KafkaManyBrokersDown")
 	}
-	awaitMinimal("long", "KafkaManyBrokersDown")
 
 	first.waitFor("both replicas have all alerts", time.Minute, func() error {
 		n, err := prometheus.count("kafka_alert_firing")
@@ -130,8 +130,8 @@ alerts:
 // startMinimal starts two shards with minimal metrics, and a Prometheus for each form of the rules. It returns their
 // inboxes by form.
 func startMinimal(t *testing.T, settings, shortRules string, groups int) map[string]*inbox {
-	// With a threshold, the long rule reads the metrics of the brokers.
-	configFlag := "--config.file=" + tempFile(t, settings+"    KafkaManyBrokersDown: {threshold: 1, for: 10s}\n")
+	// With a threshold, the long rule reads the metrics of the brokers. With this severity, it does not replace KafkaBrokerDown.
+	configFlag := "--config.file=" + tempFile(t, settings+"    KafkaManyBrokersDown: {threshold: 1, for: 10s, severity: info}\n")
 	first := start(t, configFlag, "--metrics.minimal", "--shard=0/2")
 	second := start(t, configFlag, "--metrics.minimal", "--shard=1/2")
 	longRules := t.TempDir()
