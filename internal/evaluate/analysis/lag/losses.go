@@ -92,7 +92,9 @@ func (g *group) mayHaveLostBeforeStart(p *partition) bool {
 		return true
 	}
 	wasInUse := m.Known.Before(g.started) && m.Expected && !m.Dormant
-	return wasInUse && p.before == noCommit && g.mayHaveWaited(p)
+	// A commit that only appears in a later poll belongs to a topic that the group was not consuming at the start.
+	isFromStart := p.before == noCommit && !p.hasChanged
+	return wasInUse && isFromStart && g.mayHaveWaited(p)
 }
 
 // mayHaveWaited reports whether the next message may be older than those of a consumer that deletes what it has read.
