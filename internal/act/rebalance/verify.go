@@ -170,6 +170,11 @@ func outcome(c Candidate, metadata *cluster.TopicMetadata, responses map[string]
 	case isElected(metadata, c), isGone && responded && err == nil:
 		o.Result = Restored
 		return o
+	// The new leader may have stopped before a poll could show it, as in a rolling restart.
+	case responded && err == nil && o.After != nil && !metadata.Topic(c.Topic).Partition(c.ID).InISR(c.Preferred):
+		o.Result = Restored
+		o.After = new(c.Preferred)
+		return o
 	case errors.Is(err, kafka.ErrPreferredNotAvailable):
 		o.Result = NotAvailable
 	}
