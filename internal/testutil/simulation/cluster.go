@@ -71,6 +71,8 @@ type Cluster struct {
 	Denied map[Resource]bool
 	// ElectionRequested is when a client last tried to elect leaders.
 	ElectionRequested time.Time
+	// WriteContinued is when the controller last changed a partition for a write that had timed out.
+	WriteContinued time.Time
 	// Reordered contains all orders of replicas that clients have set.
 	Reordered []Reordering
 	// OnWrite is called with the context of each write before it is sent, and without the lock. It may be nil.

@@ -119,6 +119,7 @@ func (c *Cluster) continueSlowly(w *Write, partitions int, apply func(i int)) {
 		for done := len(w.Effects); w.Pending > 0 && len(w.Effects) == done; w.Pending-- {
 			apply(partitions - w.Pending)
 		}
+		c.WriteContinued = time.Now()
 		c.continueSlowly(w, partitions, apply)
 	})
 }
