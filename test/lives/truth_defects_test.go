@@ -49,6 +49,7 @@ func (t *truth) observeDefects() {
 			add(!slices.Contains(p.ISR, id), p.Topic.Name, "lacks", id)
 		}
 		add(t.IsUnderMinISR(p), p.Topic.Name, "rejects writes")
+		add(t.IsUnderMinISR(p) && len(p.Replicas) < p.Topic.MinISR, p.Topic.Name, "has too few replicas")
 		add(p.Leader != p.Replicas[0], p.Topic.Name, "is not led by", p.Replicas[0])
 	}
 	for request := range t.Failures {
