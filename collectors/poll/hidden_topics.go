@@ -1,7 +1,6 @@
 package poll
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -42,7 +41,6 @@ func (r *pollState) findHiddenTopics() {
 	}
 	r.HiddenTopics = r.HiddenTopics || slices.ContainsFunc(suspects, isConfirmed)
 	r.reader.omittedTopics = suspects
-	r.compareLogs(metadata)
 	r.markHiddenReplicas(r.HiddenTopics || len(suspects) > 0)
 }
 
@@ -126,68 +124,30 @@ func (r *pollState) markHiddenReplicas(mayHideTopics bool) {
 		if mayHideTopics && hasLeft {
 			continue
 		}
-		known, isKnown := r.reader.known[b.ID]
-		// The broker's own logs are evidence if it listed them shortly before it stopped.
-		hasOnlyVisibleLogs := cmp.Or(b.DownSince, r.Started).Sub(known.LogsVisibleAt) <= maxLogDirAge
-		b.MayHaveHiddenReplicas = mayHideTopics && !hasOnlyVisibleLogs
-		if isKnown {
-			known.MayHaveHiddenReplicas = b.MayHaveHiddenReplicas
+		b.MayHaveHiddenReplicas = mayHideTopics
+		if known, ok := r.reader.known[b.ID]; ok {
+			known.MayHaveHiddenReplicas = mayHideTopics
 			r.reader.known[b.ID] = known
 		}
 	}
 }
 
-// oldestLogListing returns since when all running brokers have listed only visible logs. It is zero if one has not, or if
-// logs cannot show hidden topics.
-func (r *pollState) oldestLogListing() time.Time {
-	running := cluster.BrokerIDs(r.Snapshot, func(b *cluster.Broker) bool { return !b.IsDown() })
-	if len(running) == 0 || r.Mode != cluster.ModeKRaft || r.Migration().IsRunning {
+// oldestLogListing returns since when all running brokers have listed their logs. It is zero if one has not, or if logs
+// cannot show hidden topics.
+func (r *pollState) oldestLogListing() (oldest time.Time) {
+	if r.Mode != cluster.ModeKRaft || r.Migration().IsRunning {
 		return time.Time{}
 	}
-	var listings []time.Time
-	for _, id := range running {
-		listings = append(listings, r.reader.known[id].LogsVisibleAt)
-	}
-	return slices.MinFunc(listings, time.Time.Compare)
-}
-
-// compareLogs updates the LogsVisibleAt of each known broker.
-func (r *pollState) compareLogs(metadata *cluster.TopicMetadata) {
-	before, canCompare := r.prev.Metadata.Get()
-	hasLostTopic := brokersOfLostTopics(before, metadata)
-	mayBeHidden := func(dir cluster.LogDir) bool { return dir.Failed || len(missingTopics(metadata, dir)) > 0 }
-	for id, b := range r.reader.known {
-		dirs := r.reader.logDirs[id]
-		switch {
-		case dirs != nil && slices.ContainsFunc(dirs.dirs, mayBeHidden):
-			b.LogsVisibleAt = time.Time{}
-		case dirs != nil && dirs.isComplete:
-			b.LogsVisibleAt = dirs.read
-		// An ACL may have hidden a topic since the broker listed its logs.
-		case hasLostTopic[id], !canCompare && !b.DrainedSince.Before(r.Started):
-			b.LogsVisibleAt = time.Time{}
-		}
-		r.reader.known[id] = b
-	}
-}
-
-// brokersOfLostTopics returns the brokers with replicas of the topics that have disappeared from the metadata.
-func brokersOfLostTopics(before, after *cluster.TopicMetadata) map[int32]bool {
-	brokers := map[int32]bool{}
-	if before == nil {
-		return brokers
-	}
-	for _, t := range before.Topics {
-		if after.Topic(t.Name) != nil {
-			continue
-		}
-		for _, p := range t.Partitions {
-			for _, id := range p.Replicas {
-				brokers[id] = true
-			}
+	for i := range r.Brokers {
+		switch dirs := r.reader.logDirs[r.Brokers[i].ID]; {
+		case r.Brokers[i].IsDown():
+		case dirs == nil, !dirs.isCompared:
+			return time.Time{}
+		case oldest.IsZero(), dirs.read.Before(oldest):
+			oldest = dirs.read
 		}
 	}
-	return brokers
+	return oldest
 }
 
 // omittedLogs returns the topics that have logs, but are not in the metadata. Brokers report all logs, whatever the
@@ -198,15 +158,10 @@ func omittedLogs(s *cluster.Snapshot, dirs []cluster.LogDir) (topics []string) {
 		return nil
 	}
 	for i := range dirs {
-		topics = append(topics, missingTopics(metadata, dirs[i])...)
-	}
-	return topics
-}
-
-func missingTopics(metadata *cluster.TopicMetadata, dir cluster.LogDir) (topics []string) {
-	for topic := range dir.Logs {
-		if metadata.Topic(topic) == nil {
-			topics = append(topics, topic)
+		for topic := range dirs[i].Logs {
+			if metadata.Topic(topic) == nil {
+				topics = append(topics, topic)
+			}
 		}
 	}
 	return topics

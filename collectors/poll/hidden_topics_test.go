@@ -146,69 +146,6 @@ func TestOnlyCompleteLogsProveRemoval(t *testing.T) {
 	}
 }
 
-// The logs of broker 1 show a hidden topic. Broker 2 stops, and has no visible replicas afterwards.
-func TestOwnLogsProveRemoval(t *testing.T) {
-	logsOf := func(topic string) []cluster.LogDir {
-		return []cluster.LogDir{{Path: "/data", Logs: map[string]cluster.TopicLogs{topic: {Replicas: 1}}}}
-	}
-	hostTopic := func(f *fakeCluster) {
-		f.logDirs[2] = logsOf("z")
-		metadata := f.metadata
-		f.metadata = func() *kafka.Metadata {
-			m := metadata()
-			p := cluster.Partition{State: cluster.StateRecorded, Replicas: []int32{2}, Leader: 2, ISR: []int32{2}}
-			m.TopicMetadata.Topics = append(m.TopicMetadata.Topics, cluster.Topic{Name: "z", ID: "z", Partitions: []cluster.Partition{p}})
-			return m
-		}
-	}
-	failListing := func(f *fakeCluster) {
-		delete(f.logDirs, 2)
-		f.fail["log dirs 2"] = errors.New("broken")
-	}
-	for name, c := range map[string]struct {
-		change    func(*fakeCluster)
-		lasts     time.Duration
-		restarts  bool
-		isRemoved bool
-	}{
-		"empty":                       {change: func(*fakeCluster) {}, isRemoved: true},
-		"empty across a restart":      {change: func(*fakeCluster) {}, restarts: true, isRemoved: true},
-		"new hidden replica":          {change: func(f *fakeCluster) { f.logDirs[2] = logsOf("secret") }},
-		"failed disk":                 {change: func(f *fakeCluster) { f.logDirs[2] = []cluster.LogDir{{Path: "/data", Failed: true}} }},
-		"one failed listing":          {change: failListing, isRemoved: true},
-		"old listing":                 {change: failListing, lasts: maxLogDirAge},
-		"partial listings":            {change: func(f *fakeCluster) { f.fail["log dirs 2"] = errors.New("broken") }, lasts: maxLogDirAge},
-		"ACL is revoked":              {change: hostTopic, lasts: logDirInterval},
-		"ACL is revoked in a restart": {change: hostTopic, lasts: logDirInterval, restarts: true},
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			f := newKRaft()
-			withThirdBroker(f, nil)
-			f.logDirs[1] = logsOf("secret")
-			p := kraftPoller(t, f)
-			next := func(wait time.Duration) *cluster.Snapshot {
-				time.Sleep(wait + time.Second)
-				return p.poll(t)
-			}
-			next(0)
-			next(0)
-			c.change(f)
-			s := next(c.lasts)
-			if c.restarts {
-				p = restarted(t, f, p, s)
-			}
-			f.metadata = metadataOf
-			f.fail["probe 2 b:9002"] = errors.New("refused")
-			for poll := range 3 {
-				s := next(logDirInterval)
-				if isRemoved := s.IsDecommissioned(s.Broker(2)); isRemoved != c.isRemoved {
-					t.Errorf("%s, poll %d: got removed %t", name, poll, isRemoved)
-				}
-			}
-		})
-	}
-}
-
 // Broker 2 is fenced and empty. Then evenkeel may not ask the controller, whose response lists the fenced brokers.
 func TestRemovedBrokerOutlastsDenial(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

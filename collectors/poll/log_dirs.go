@@ -33,8 +33,8 @@ type logDirs struct {
 	connected time.Time
 	// omittedTopics have logs in dirs, but were not in the metadata when these were read.
 	omittedTopics []string
-	// isComplete is false if dirs came with an error.
-	isComplete bool
+	// isCompared is true if omittedTopics is complete, because all logs and the metadata could be read.
+	isCompared bool
 }
 
 func isFailed(dir cluster.LogDir) bool { return dir.Failed }
@@ -88,15 +88,12 @@ func (r *pollState) dueForLogDirs(nodes []kafka.Node) []kafka.Node {
 			continue
 		}
 		d := known[n.ID]
-		b := r.Broker(n.ID)
-		connected := b.Probe.Connected
+		connected := r.Broker(n.ID).Probe.Connected
 		// A disk without replicas has none that could come back, and a quick restart may only show in a new connection.
 		mayBeRepaired := !connected.Equal(d.connected) && slices.ContainsFunc(d.dirs, isFailed)
 		d.connected = connected
-		// An empty broker may get hidden replicas at any time, and cannot report them after a crash.
-		mayGetHiddenReplicas := r.prev.HiddenTopics && b.Drained && !b.MayHaveHiddenReplicas && d.Err == nil
 		switch {
-		case d.Due.IsZero(), offline[n.ID] != d.hadOfflineReplicas, mayBeRepaired, mayGetHiddenReplicas:
+		case d.Due.IsZero(), offline[n.ID] != d.hadOfflineReplicas, mayBeRepaired:
 			urgent = append(urgent, n)
 		case !r.Started.Before(d.Due):
 			due = append(due, n)
@@ -152,7 +149,7 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 			d.dirs[j].SetSizes(r.prev.Reassignments)
 		}
 		d.omittedTopics = omittedLogs(r.Snapshot, d.dirs)
-		d.isComplete = d.Err == nil
+		d.isCompared = d.Err == nil && r.Metadata.OK()
 		r.logDirsRead[n.ID] = d.read
 	}
 }

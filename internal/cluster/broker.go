@@ -107,7 +107,7 @@ type Broker struct {
 	Drained bool
 	// DrainedSince is when evenkeel first found it so. It is zero unless Drained is true.
 	DrainedSince time.Time
-	// MayHaveHiddenReplicas is true if ACLs hide topics, and the logs of the broker have not shown that it has none of them.
+	// MayHaveHiddenReplicas is true if ACLs hide topics, so that a broker without replicas may only seem to have none.
 	MayHaveHiddenReplicas bool
 	LogDirs               []LogDir  // as read in the last minutes; nil if unknown
 	EndToEnd              *EndToEnd // nil if no record of the probe was sent through the broker

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 
 // brokerTruth is what has happened to a broker.
@@ -19,8 +18,6 @@ type brokerTruth struct {
 
 	// served is when it has served last.
 	served time.Time
-	// logsUnknown is when it last served, and could not show that it has no logs of hidden topics.
-	logsUnknown time.Time
 	// removedSince is since when it has been out of service and without replicas.
 	removedSince time.Time
 	// kraftSince is since when evenkeel can reach it in KRaft mode, and isSeenInKRaft is true once a poll must have.
@@ -42,30 +39,18 @@ func (t *truth) observePast(b *broker) {
 	t.observeService(b, known)
 	t.observeMode(b, known)
 	t.observePastFailures(b)
-	t.observeHiddenLogs(b, known)
-}
-
-func (t *truth) observeHiddenLogs(b *broker, known *brokerTruth) {
-	hasHiddenLogs := !t.topicDenied.IsZero() && t.hasReplicas(b)
-	isUnlisted := !b.IsReachable() || t.isObstructed() || t.fails(b, simulation.DescribeLogDirs)
-	hasFailedDisk := slices.ContainsFunc(b.Disks, func(d *disk) bool { return d.HasFailed })
-	if b.Serves() && (hasHiddenLogs || isUnlisted || hasFailedDisk) {
-		known.logsUnknown = time.Now()
-	}
 	known.removedSince = since(known.removedSince, !b.Serves() && !t.hasReplicas(b))
 }
 
 // mayHaveHiddenReplicas reports whether the responses for a removed broker are those for one that has crashed with only
-// hidden topics. It has not listed its logs without them, and nothing has shown since its removal that none was hidden.
+// hidden topics. It may have got them after its last listing, and no listing since its removal has shown that none was hidden.
 func (t *truth) mayHaveHiddenReplicas(b *broker) bool {
 	known := t.brokers[b]
 	if t.topicDenied.IsZero() || known == nil || known.removedSince.IsZero() {
 		return false
 	}
-	wasPolled := t.isRemembered(b) && len(b.Registrations) > 0 && known.served.Sub(b.Registrations[0]) > t.settings.interval
-	hasListedLogs := wasPolled && known.served.Sub(known.logsUnknown) > diskAge
 	seenRemoved := slices.MaxFunc([]time.Time{known.removedSince, t.stateLost}, time.Time.Compare)
-	return !hasListedLogs && t.topicDenied.Sub(seenRemoved) < diskAge+slack
+	return t.topicDenied.Sub(seenRemoved) < diskAge+slack
 }
 
 // observeMode notes that a broker seems to need ZooKeeper until evenkeel has reached it in KRaft mode.

@@ -36,8 +36,6 @@ type KnownBroker struct {
 	// HiddenTopic is missing from the metadata, although the broker has or may have a replica of it. A broker that is down
 	// cannot report its logs again.
 	HiddenTopic string `json:"hidden_topic,omitempty"`
-	// LogsVisibleAt is when the broker last listed its logs. It is zero if the metadata may lack one of their topics.
-	LogsVisibleAt time.Time `json:"logs_visible_at,omitzero"`
 }
 
 // KnownBrokers contains the known brokers by ID.
