@@ -184,10 +184,6 @@ func (c *Cluster) Reassign(p *Partition, target []int32) {
 	if len(p.Adding) == 0 {
 		c.control()
 	}
-	// Up to Kafka 2.3, the controller begins an epoch for a move that has to wait.
-	if p.IsMoving() && !c.Identity.Reassignments {
-		c.writeState(p, true)
-	}
 	c.fireWatches()
 }
 
@@ -212,13 +208,7 @@ func (c *Cluster) finishReassignment(p *Partition) {
 	if p.Leader == p.Replicas[0] {
 		p.ElectionFailed = time.Time{}
 	}
-	inSync := len(p.ISR)
 	p.ISR = slices.DeleteFunc(slices.Clone(p.ISR), func(replica int32) bool { return !slices.Contains(p.target, replica) })
-	// Up to Kafka 2.3, each replica that leaves the ISR takes an epoch of its own.
-	if !c.Identity.Reassignments {
-		p.epoch += int32(inSync - len(p.ISR))
-		p.version += int32(inSync - len(p.ISR))
-	}
 	p.target = nil
 	p.Adding = nil
 	p.epoch++

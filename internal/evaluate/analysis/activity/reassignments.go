@@ -36,8 +36,7 @@ func AddReassignments(s, previous *cluster.Snapshot, requested cluster.Reassignm
 			case slices.Contains(move.NeverInSync, r):
 				return true
 			case old != nil:
-				isAddedAgain := wasRemoved(old, moved, r) && hasSameSession(previous.Broker(r), s.Broker(r))
-				return !slices.Contains(old.Replicas, r) || slices.Contains(old.Adding, r) || isAddedAgain
+				return !slices.Contains(old.Replicas, r) || slices.Contains(old.Adding, r)
 			default:
 				// If the move has begun unseen, any replica may be new, except on a broker that was already behind.
 				_, wasBehind := previous.History.CatchUps[r]
@@ -50,21 +49,6 @@ func AddReassignments(s, previous *cluster.Snapshot, requested cluster.Reassignm
 			}
 		}
 	}
-}
-
-// wasRemoved reports whether one move seems to have removed a replica between two polls, before the next one began.
-// That takes three leader epochs: for the end of the move, the removal from the ISR, and the start of the next move. A
-// replica that only falls behind begins no epoch, but a broker that stops does.
-func wasRemoved(old, cur *cluster.Partition, replica int32) bool {
-	return old.InISR(replica) && cur.LeaderEpoch >= old.LeaderEpoch+3
-}
-
-// hasSameSession reports whether a broker has stayed registered between two polls.
-func hasSameSession(old, cur *cluster.Broker) bool {
-	if old == nil || cur == nil || old.Registration == nil || cur.Registration == nil {
-		return false
-	}
-	return old.Registration.Session == cur.Registration.Session
 }
 
 // How long a reassignment may go without progress. Without the sizes of its replicas, only one that joins the ISR

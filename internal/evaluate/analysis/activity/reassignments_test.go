@@ -81,29 +81,3 @@ func TestSavedMove(t *testing.T) {
 		}
 	}
 }
-
-// TestReplicaIsAddedAgain has a move that waits for broker 2, which had a replica in the poll before too.
-func TestReplicaIsAddedAgain(t *testing.T) {
-	all := []int32{1, 2}
-	restarted := clustertest.Alive(2)
-	restarted.Registration.Session++
-	for what, c := range map[string]struct {
-		oldISR []int32
-		epochs int32
-		broker cluster.Broker
-		isNew  bool
-	}{
-		"an earlier move has removed it": {all, 3, clustertest.Alive(2), true},
-		"it has fallen behind":           {all, 2, clustertest.Alive(2), false},
-		"it was already behind":          {[]int32{1}, 3, clustertest.Alive(2), false},
-		"its broker has restarted":       {all, 3, restarted, false},
-		"its broker is down":             {all, 3, clustertest.Down(2), false},
-	} {
-		previous := clustertest.NewSnapshot(0, clustertest.Partitions(clustertest.Part(0, all, 1, c.oldISR)), clustertest.Alive(1), clustertest.Alive(2))
-		p := clustertest.Part(0, all, 1, []int32{1})
-		p.LeaderEpoch += c.epochs
-		m := clustertest.Partitions(p)
-		AddReassignments(clustertest.NewSnapshot(0, m, clustertest.Alive(1), c.broker), previous, cluster.Reassignments{{Topic: "t"}: {2, 1}})
-		clustertest.Equal(t, what, len(m.Topics[0].Partitions[0].Adding) > 0, c.isNew)
-	}
-}
