@@ -29,6 +29,8 @@ const (
 	KeepsLagging
 	// Stalled is for a follower that is holding back a high watermark.
 	Stalled
+	// flaps is for a broker that has failed, and has often restarted or left ISRs, but has no recurring problem of its own yet.
+	flaps
 	// HasFailed is for a broker whose own fault does not recur, such as a broken link.
 	HasFailed
 	// lagsForLong is for a broker that has had out-of-sync replicas for longLag.
@@ -87,6 +89,10 @@ func unreliableBrokers(s *Snapshot) map[int32]Objection {
 	for _, o := range s.objections {
 		if o.Forbids&ForbidReplicas == 0 {
 			continue
+		}
+		isFlapping := func(other Objection) bool { return other.Node == o.Node && other.IsFlapping }
+		if o.Unreliability == HasFailed && slices.ContainsFunc(s.objections, isFlapping) {
+			o.Unreliability = flaps
 		}
 		if old, isFound := worst[o.Node]; !isFound || o.Unreliability < old.Unreliability {
 			worst[o.Node] = o
