@@ -148,7 +148,8 @@ func explainFollowers(d *detect.Detector, p *detect.Finding, followers []int32) 
 // awaitUnthrottled returns a step if a follower has not been free of its throttle for long enough to show progress.
 func awaitUnthrottled(s *cluster.Snapshot, followers []int32) advice.Advice {
 	for _, id := range followers {
-		if s.Finished.Sub(s.History.CatchUps[id].Throttled) < cluster.StuckPeriod {
+		freeFor := s.Finished.Sub(s.History.CatchUps[id].Throttled)
+		if freeFor > 0 && freeFor < cluster.StuckPeriod {
 			return waitIfThrottled
 		}
 	}

@@ -19,7 +19,7 @@ func TestStepNamesFollower(t *testing.T) {
 }
 
 func TestRemovedThrottleExplainsLagBriefly(t *testing.T) {
-	for ago, want := range map[time.Duration]int{time.Minute: 1, cluster.StuckPeriod: 0} {
+	for ago, want := range map[time.Duration]int{0: 0, time.Minute: 1, cluster.StuckPeriod: 0} {
 		s := clustertest.InRacks("-")
 		s.History.CatchUps = map[int32]cluster.CatchUp{2: {Throttled: s.Finished.Add(-ago)}}
 		clustertest.Equal(t, "steps after "+ago.String(), len(awaitUnthrottled(s, []int32{2}).Steps), want)
