@@ -20,6 +20,8 @@ type Changes struct {
 	ExpandedLinks map[cluster.Link]int
 
 	joined []cluster.Replica
+	// down contains the brokers that are down in the later snapshot.
+	down []int32
 }
 
 // Compare ignores partitions whose state is unknown in one of the snapshots, and topics that were recreated.
@@ -35,6 +37,7 @@ func Compare(previous, next *cluster.Snapshot) Changes {
 	}
 	before, _ := previous.Metadata.Get()
 	after, _ := next.Metadata.Get()
+	c.down = cluster.BrokerIDs(next, (*cluster.Broker).IsDown)
 	c.countISRWrites(after)
 	cluster.ForEachCommonPartition(before, after, c.compareISR)
 	return c
@@ -91,7 +94,9 @@ func (c *Changes) countISRChange(t *cluster.Topic, p *cluster.Partition, from, t
 		switch {
 		case before && slices.Contains(p.Adding, r) && to.LeaderEpoch > from.LeaderEpoch:
 			// One reassignment has removed the replica, and the next one is adding it again.
-		case before && !after && !endsReassignment(p, from, to):
+		case before && !after && endsReassignment(p, from, to) && !slices.Contains(c.down, r):
+			// A stalled reassignment looks like one that is ending, so a broker that is down still counts.
+		case before && !after:
 			c.addShrinks(to.Leader, r, 1)
 		case !before && after:
 			c.addExpands(to.Leader, cluster.ReplicaOf(t, p, r), 1)
