@@ -47,6 +47,10 @@ func (l *life) runLoop(a arguments, holds bool) {
 		if !l.holds() {
 			return
 		}
+		// Without a hold, the command would only extend an earlier maintenance, which ends once the node is in sync.
+		if !holds && l.truth.isAnnounced(n) {
+			l.wait(2 * time.Minute)
+		}
 		nodes := []node{n}
 		l.mustSucceed(l.maintain(nodes, cli.MaintenanceOptions{For: loopWait, Wait: loopWait, Hold: holds}))
 		reboot := a.duration("DURATION") + a.duration("DOWNTIME")
