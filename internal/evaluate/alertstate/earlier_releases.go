@@ -134,6 +134,9 @@ func (s *Saved) UnmarshalJSON(data []byte) error {
 		p := earlier.Problem
 		p.Key = earlierKey(earlier.Key)
 		p.Severity = cmp.Or(earlierSeverities[earlier.Severity], cluster.SeverityWarning)
+		if len(p.Alerts) == 0 && p.Severity != cluster.SeverityInfo {
+			p.Alerts = earlierAlerts(&p)
+		}
 		s.Problems = append(s.Problems, p)
 	}
 	return nil

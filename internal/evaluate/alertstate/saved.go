@@ -130,9 +130,6 @@ func (t *Tracker) restoreProblem(p cluster.Problem) {
 	if len(p.Advice.Steps)+len(p.Advice.Warnings) == 0 {
 		p.Advice = advice.FromText(p.Action, p.Steps)
 	}
-	if len(p.Alerts) == 0 && p.Severity != cluster.SeverityInfo {
-		p.Alerts = earlierAlerts(&p)
-	}
 	p.Alerts = slices.Clone(p.Alerts)
 	for i, state := range p.Alerts {
 		// Risks and the problems of earlier releases are stored without the alerts that are firing.
