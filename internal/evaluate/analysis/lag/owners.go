@@ -17,6 +17,10 @@ func (g *group) commitsBacklog(t *topic, p *partition) bool {
 	if p.before >= earlierEnd {
 		return false
 	}
+	// The first commit that evenkeel sees may be old. Before Kafka 0.10.2, it only appears once a member subscribes.
+	if p.before == noCommit {
+		return false
+	}
 	// The messages of a retry topic are meant to wait.
 	if t.retryDelay > 0 {
 		return false
