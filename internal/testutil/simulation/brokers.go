@@ -166,7 +166,7 @@ func (c *Cluster) FailDisk(b *Broker) {
 
 // Drain removes the replicas of a broker wherever another one is in sync.
 func (c *Cluster) Drain(b *Broker) {
-	if !c.HasController() {
+	if !c.canChangeTopics() {
 		return
 	}
 	isDrained := func(id int32) bool { return id == b.ID }

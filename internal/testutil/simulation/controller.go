@@ -173,7 +173,7 @@ func (c *Cluster) isInSync(p *Partition, replica int32) bool {
 
 // Reassign starts to move a partition to other brokers.
 func (c *Cluster) Reassign(p *Partition, target []int32) {
-	if !c.HasController() || p.IsMoving() || len(target) == 0 {
+	if !c.canChangeTopics() || p.IsMoving() || len(target) == 0 {
 		return
 	}
 	p.Adding = slices.DeleteFunc(slices.Clone(target), func(id int32) bool { return slices.Contains(p.Replicas, id) })

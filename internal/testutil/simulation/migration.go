@@ -132,6 +132,11 @@ func (c *Cluster) knownTo(b *Broker) *Cluster {
 // IsOutdated reports whether a broker does not learn what the controller decides.
 func (c *Cluster) IsOutdated(b *Broker) bool { return c.knownTo(b) != c }
 
+// canChangeTopics reports whether a controller is active, and any broker would carry out what it decides.
+func (c *Cluster) canChangeTopics() bool {
+	return c.HasController() && slices.ContainsFunc(c.Brokers, func(b *Broker) bool { return !c.IsOutdated(b) })
+}
+
 // canFetch reports whether a follower knows the current epoch of a partition. Leaders reject older ones.
 func (c *Cluster) canFetch(b *Broker, p *Partition) bool {
 	known := c.knownTo(b).Partition(p.Topic.Name, p.ID)

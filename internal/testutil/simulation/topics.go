@@ -169,7 +169,7 @@ func (c *Cluster) Place(first, replicas int) (ids []int32) {
 
 // CreateTopic creates a topic without producers. It returns nil if Kafka would refuse that.
 func (c *Cluster) CreateTopic(name string, partitions, replicas int) *Topic {
-	if !c.HasController() || c.Topics[name] != nil || c.Place(0, replicas) == nil {
+	if !c.canChangeTopics() || c.Topics[name] != nil || c.Place(0, replicas) == nil {
 		return nil
 	}
 	c.createdTopics++
@@ -184,7 +184,7 @@ func (c *Cluster) CreateTopic(name string, partitions, replicas int) *Topic {
 // AddPartition adds a partition with as many replicas as the first one, unless Kafka would refuse that.
 func (c *Cluster) AddPartition(t *Topic) {
 	replicas := len(t.Partitions[0].Replicas)
-	if c.HasController() && c.Place(0, replicas) != nil {
+	if c.canChangeTopics() && c.Place(0, replicas) != nil {
 		c.addPartition(t, replicas)
 	}
 }
@@ -193,7 +193,7 @@ func (c *Cluster) AddPartition(t *Topic) {
 func (c *Cluster) AddPartitionOn(t *Topic, replicas []int32) {
 	p := &Partition{Topic: t, ID: int32(len(t.Partitions)), Replicas: replicas}
 	p.ISR = slices.DeleteFunc(slices.Clone(replicas), func(id int32) bool { return !c.IsOnline(p, id) })
-	if !c.HasController() || len(p.ISR) == 0 {
+	if !c.canChangeTopics() || len(p.ISR) == 0 {
 		return
 	}
 	p.Leader = p.ISR[0]
@@ -216,7 +216,7 @@ func (c *Cluster) addPartition(t *Topic, replicas int) {
 
 // DeleteTopic deletes a topic. Kafka 0.9 keeps the offsets that groups have committed for it.
 func (c *Cluster) DeleteTopic(t *Topic) {
-	if !c.HasController() {
+	if !c.canChangeTopics() {
 		return
 	}
 	delete(c.Topics, t.Name)
