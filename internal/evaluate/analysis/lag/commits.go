@@ -71,7 +71,8 @@ func (h *history) recordCommits(g *group) {
 		if !metadata.IsMonitored() {
 			continue
 		}
-		t := topic{Topic: metadata, offsets: offsets, history: h.topic(metadata), logs: g.memory.Logs[metadata.Name]}
+		t := topic{Topic: metadata, offsets: offsets, logs: g.memory.Logs[metadata.Name], hasAppeared: h.topics[metadata.Name] == nil}
+		t.history = h.topic(metadata)
 		// A delay that outlasts the retention loses messages, so it is no excuse.
 		delay := frameworks.RetryDelay(t.Name)
 		if !g.Strict && delay < cmp.Or(t.Settings.MaxAge(), cluster.Forever) {

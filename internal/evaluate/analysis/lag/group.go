@@ -62,6 +62,8 @@ type topic struct {
 	hasAdvanced bool
 	hasRewound  bool
 	hasLag      bool
+	// hasAppeared is true in the first poll that shows the topic in the group.
+	hasAppeared bool
 	// isLeftover is true if the group was never seen to consume the topic, so that it does not count.
 	isLeftover bool
 	// isUnread is true if the members of the group have gone on without the topic.

@@ -17,8 +17,8 @@ func (g *group) commitsBacklog(t *topic, p *partition) bool {
 	if p.before >= earlierEnd {
 		return false
 	}
-	// The first commit that evenkeel sees may be old. Before Kafka 0.10.2, it only appears once a member subscribes.
-	if p.before == noCommit {
+	// Commits that appear along with their topic may be old. Before Kafka 0.10.2, they only show once a member subscribes.
+	if t.hasAppeared {
 		return false
 	}
 	// The messages of a retry topic are meant to wait.

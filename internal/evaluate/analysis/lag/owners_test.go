@@ -95,6 +95,17 @@ func TestBacklogInOneCommit(t *testing.T) {
 	}
 }
 
+func TestBacklogInFirstCommit(t *testing.T) {
+	f := newTrackerTest(t)
+	f.commits = [2]int64{-1, -1}
+	f.assign([]int32{0, 1})
+	f.polls(2, nil)
+	f.produce(1000)
+	f.polls(windowSlots-2, nil)
+	f.commits[0] = 1100
+	clustertest.Equal(t, "status", f.polls(windowSlots-2, nil).Verdict.Status, cluster.StatusSlow)
+}
+
 // A command has only one poll, so it takes from the state file that a partition may be stuck.
 func TestMayBeStuck(t *testing.T) {
 	f := newTrackerTest(t)
