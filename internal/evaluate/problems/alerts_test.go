@@ -1,6 +1,7 @@
 package problems_test
 
 import (
+	"encoding/json"
 	"errors"
 	"slices"
 	"strings"
@@ -129,11 +130,16 @@ func TestOneFaultOneAlert(t *testing.T) {
 
 // TestAlertsOfEarlierReleases checks that an upgrade does not start an alert again.
 func TestAlertsOfEarlierReleases(t *testing.T) {
+	const earlier = `{"at": "2026-01-02T03:04:05Z", "problems": [
+		{"key": "broker 1", "alert": "KafkaBrokerDown", "severity": 2, "since": "2026-01-02T02:04:05Z"},
+		{"key": "group a b", "alert": "KafkaConsumerGroupLagging", "severity": 2, "since": "2026-01-02T02:04:05Z"}
+	]}`
+	var saved alertstate.Saved
+	if err := json.Unmarshal([]byte(earlier), &saved); err != nil {
+		t.Fatal(err)
+	}
 	ps := problems.Tracker{}
-	ps.Restore(alertstate.Saved{At: clustertest.T0, Problems: []cluster.Problem{
-		{Key: cluster.BrokerKey(1), Alert: "KafkaBrokerDown", Severity: cluster.SeverityWarning, Since: clustertest.T0.Add(-time.Hour)},
-		{Key: cluster.GroupKey("a b"), Alert: "KafkaConsumerGroupLagging", Severity: cluster.SeverityWarning, Since: clustertest.T0.Add(-time.Hour)},
-	}}, clustertest.T0)
+	ps.Restore(saved, clustertest.T0)
 	s := nineBrokers(0, 1, 1)
 	s.Groups = cluster.FailedResult[*cluster.Groups](errors.New("timeout"))
 	s.Problems, _, _ = ps.Update(s)
