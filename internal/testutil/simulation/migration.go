@@ -132,10 +132,9 @@ func (c *Cluster) knownTo(b *Broker) *Cluster {
 // IsOutdated reports whether a broker does not learn what the controller decides.
 func (c *Cluster) IsOutdated(b *Broker) bool { return c.knownTo(b) != c }
 
-// canChangeTopics reports whether a controller is active, and all brokers would carry out what it decides. The
-// simulation has one log per partition, so it cannot show a change that only some brokers have made.
+// canChangeTopics reports whether a controller is active, and any broker would carry out what it decides.
 func (c *Cluster) canChangeTopics() bool {
-	return c.HasController() && !slices.ContainsFunc(c.Brokers, c.IsOutdated)
+	return c.HasController() && slices.ContainsFunc(c.Brokers, func(b *Broker) bool { return !c.IsOutdated(b) })
 }
 
 // canFetch reports whether a follower knows the current epoch of a partition. Leaders reject older ones.
