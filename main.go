@@ -10,7 +10,7 @@ import (
 
 	"github.com/prometheus/common/version"
 
-	"github.com/evenkeel/evenkeel/internal/run/cli"
+	"github.com/evenkeel/evenkeel/internal/cli"
 )
 
 //go:embed VERSION

@@ -7,7 +7,7 @@ package alerts
 import (
 	"embed"
 
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/util/project"
 )
 

@@ -15,8 +15,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // expand returns the annotations of an alert, and how many queries they took. As in vmalert 1.79, a missing label is

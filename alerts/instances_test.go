@@ -9,7 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/internal/alert"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // sampleOf returns a sample of an instance that monitors cluster c.

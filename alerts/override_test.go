@@ -12,7 +12,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/internal/alert"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // TestReplacedAlerts checks what refers to alerts of earlier releases: links to their runbooks, and the

@@ -15,7 +15,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 func shortRules(t *testing.T, cfg config.Alerts) []byte {

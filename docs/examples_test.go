@@ -12,7 +12,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/testhost"
 )
 
@@ -103,7 +103,7 @@ func checkExample(t *testing.T, example string) error {
 
 // loadConfig runs evenkeel's loader, with test files in place of the reader's certificates and secrets.
 func loadConfig(t *testing.T, example string) error {
-	const files = "../internal/run/config/testdata/files/"
+	const files = "../internal/config/testdata/files/"
 	keyStore := tempFile(t, read(t, files+"cert.pem")+read(t, files+"key.pem"))
 	example = keyStorePath.ReplaceAllLiteralString(example, fmt.Sprintf("cert_file: %q", keyStore))
 	example = certificatePath.ReplaceAllString(example, "${1}_file: "+files+"${1}.pem")

@@ -24,7 +24,7 @@ func TestAlertScenes(t *testing.T) {
 			t.Errorf("alert %s has no scene", name)
 		}
 	}
-	earlier, err := filepath.Glob("../internal/run/cli/testdata/releases/11bad41/alerts/[egkwz]*.yml")
+	earlier, err := filepath.Glob("../internal/cli/testdata/releases/11bad41/alerts/[egkwz]*.yml")
 	if err != nil || len(earlier) != 5 {
 		t.Fatalf("rules of an earlier release: %v, %v", earlier, err)
 	}
@@ -71,7 +71,7 @@ func TestSecondFailureWithReleasedRules(t *testing.T) {
 			}
 		}}
 		for _, release := range []string{"05245d8", "0.2.0", "0.6.0", "0.7.0"} {
-			files, err := filepath.Glob("../internal/run/cli/testdata/releases/" + release + "/alerts/[ek]*.yml")
+			files, err := filepath.Glob("../internal/cli/testdata/releases/" + release + "/alerts/[ek]*.yml")
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/watch"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // controlHeaderTimeout limits how long a command may take to send its request. Only tests change it.

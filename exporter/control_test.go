@@ -12,7 +12,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // TestControlSocket sends commands to a running server without ZooKeeper, where they cannot reach it

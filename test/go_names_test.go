@@ -66,7 +66,7 @@ func TestProgramFor11bad41(t *testing.T) {
 }
 
 func TestProgramFor05245d8(t *testing.T) {
-	file, err := state.Read("../internal/run/cli/testdata/releases/05245d8/state.json", slog.New(slog.DiscardHandler))
+	file, err := state.Read("../internal/cli/testdata/releases/05245d8/state.json", slog.New(slog.DiscardHandler))
 	if err != nil || len(file.Cluster("prod").Brokers) != 2 {
 		t.Errorf("got %+v, %v", file, err)
 	}
@@ -114,7 +114,7 @@ func useAlertsOf020(t *testing.T) {
 }
 
 func useStateOf020(t *testing.T) {
-	file, err := state.Read("../internal/run/cli/testdata/releases/0.2.0/state.json", slog.New(slog.DiscardHandler))
+	file, err := state.Read("../internal/cli/testdata/releases/0.2.0/state.json", slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -246,7 +246,7 @@ func TestProgramFor030(t *testing.T) {
 	if err != nil || !bytes.Contains(joined, []byte("KafkaTopicSilent")) {
 		t.Errorf("got %s, %v", joined, err)
 	}
-	file, err := state.Read("../internal/run/cli/testdata/releases/0.3.0/state.json", slog.New(slog.DiscardHandler))
+	file, err := state.Read("../internal/cli/testdata/releases/0.3.0/state.json", slog.New(slog.DiscardHandler))
 	if err != nil || len(file.Cluster("prod").Traffic) == 0 {
 		t.Errorf("got %+v, %v", file, err)
 	}

@@ -66,6 +66,10 @@ func readSuites(t *testing.T) (selections []selection, docsReaders []string) {
 	}
 	for _, suite := range defined {
 		part, _, _ := strings.Cut(suite, "/")
+		// The Run stage spans several folders.
+		if part == "run" {
+			continue
+		}
 		if !slices.ContainsFunc([]string{"..", "../internal", "../internal/evaluate/problems"}, func(parent string) bool {
 			_, err := os.Stat(filepath.Join(parent, part))
 			return err == nil

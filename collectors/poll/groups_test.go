@@ -13,8 +13,8 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 const commitsOfG = "commits 1 g map[test:[0 1]]"

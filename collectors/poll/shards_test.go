@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // crowded is a cluster of many topics and groups. Each group reads two topics.

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // pollerWith returns a poller of a cluster that has more keys in its configuration.

@@ -8,7 +8,7 @@ import (
 	promconfig "github.com/prometheus/common/config"
 
 	"github.com/evenkeel/evenkeel/alerts/notify"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 

@@ -13,8 +13,8 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // newTestHandler returns a handler for the cluster a, whose watcher is not started.

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/exporter/watch"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // UnknownOwnerError is the name of an owner that none of the selected clusters has.

@@ -11,9 +11,9 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	groupproblems "github.com/evenkeel/evenkeel/internal/evaluate/problems/groups"
 	"github.com/evenkeel/evenkeel/internal/report/recent"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // groupRow is a group in a table.

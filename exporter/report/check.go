@@ -21,8 +21,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // CheckOptions are the options of `evenkeel check`.

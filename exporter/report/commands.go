@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/act/commands"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 const unknownUser = "unknown user"

@@ -17,7 +17,7 @@ import (
 	promconfig "github.com/prometheus/common/config"
 
 	"github.com/evenkeel/evenkeel/internal/act/commands"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 

@@ -13,7 +13,7 @@ import (
 
 // TestReleasedRestartFields checks that the restart route still has the fields of all releases, with the same types.
 func TestReleasedRestartFields(t *testing.T) {
-	files, err := filepath.Glob("../../internal/run/cli/testdata/releases/*/api.txt")
+	files, err := filepath.Glob("../../internal/cli/testdata/releases/*/api.txt")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/act/commands"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 func TestDefaultDirectories(t *testing.T) {

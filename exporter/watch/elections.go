@@ -15,10 +15,10 @@ import (
 	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
 	"github.com/evenkeel/evenkeel/internal/report/recent"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // useRebalancer sets the requests, the rebalancer and their lock.

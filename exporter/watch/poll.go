@@ -16,11 +16,11 @@ import (
 	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/self"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // Failures are the polls that failed because of a bug in evenkeel.

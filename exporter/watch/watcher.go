@@ -19,11 +19,11 @@ import (
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
 	"github.com/evenkeel/evenkeel/internal/read/probe"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
 	"github.com/evenkeel/evenkeel/internal/report/recent"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 	"github.com/evenkeel/evenkeel/internal/util/memory"
 )
 

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/alerts"
-	evenkeelconfig "github.com/evenkeel/evenkeel/internal/run/config"
+	evenkeelconfig "github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/testhost"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )

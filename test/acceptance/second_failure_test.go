@@ -67,7 +67,7 @@ func silenceFirstAlert(t *testing.T, name string, flags ...string) *silencedClus
 	s.current = startInboxWith(t, routes)
 	s.released = startInboxWith(t, routes)
 	startPrometheus(t, s.url, s.current.alertmanager.url, "15s", []string{rules + "/*.yml"})
-	startPrometheus(t, s.url, s.released.alertmanager.url, "15s", []string{root + "/internal/run/cli/testdata/releases/0.7.0/alerts/*.yml"})
+	startPrometheus(t, s.url, s.released.alertmanager.url, "15s", []string{root + "/internal/cli/testdata/releases/0.7.0/alerts/*.yml"})
 	for _, in := range []*inbox{s.current, s.released} {
 		s.await(in, "/alertmanager", name)
 		for _, a := range in.unsilenced(t) {

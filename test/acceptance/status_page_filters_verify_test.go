@@ -18,7 +18,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/evenkeel/evenkeel/exporter"
-	configfile "github.com/evenkeel/evenkeel/internal/run/config"
+	configfile "github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 

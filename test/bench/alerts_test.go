@@ -15,8 +15,8 @@ import (
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // BenchmarkAlerts evaluates the built-in rules after a poll, with an hour of earlier polls in

@@ -12,8 +12,8 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/page"
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // BenchmarkPage renders the overview of 20,000 partitions and 1,000 groups: first for a new snapshot, then again

@@ -23,7 +23,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter"
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/advice"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // nothing is a name that no topic and no group has.

@@ -148,7 +148,7 @@ func (p faultPair) play(t *testing.T, twin aftermath) {
 
 // playWithReleasedRules checks the last rule files without KafkaNewFailure. They must send at least a warning.
 func (p faultPair) playWithReleasedRules(t *testing.T, twin aftermath) {
-	rules, err := filepath.Abs("../../internal/run/cli/testdata/releases/0.7.0/alerts")
+	rules, err := filepath.Abs("../../internal/cli/testdata/releases/0.7.0/alerts")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // recorder advances the clusters, and scrapes their instances of evenkeel as Prometheus would.

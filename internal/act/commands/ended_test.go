@@ -114,7 +114,7 @@ func TestStateThat060HasRewritten(t *testing.T) {
 }
 
 func TestStateOf060OpensWhole(t *testing.T) {
-	data, err := os.ReadFile("../../run/cli/testdata/releases/0.6.0/znode-state.json")
+	data, err := os.ReadFile("../../cli/testdata/releases/0.6.0/znode-state.json")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // groupPlay is a runner whose lock is a Kafka group. It has 120 partitions to elect after a minute, in three batches.

@@ -13,9 +13,9 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // skewed is a runner in mode off that has watched broker 0 lead three topics of six partitions for five minutes.

@@ -13,9 +13,9 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 const (

@@ -17,8 +17,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // TestRunner checks batches, pauses, verification and journal of a run.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // stage is a cluster that runners poll and elect in. It stands in for brokers, whose part

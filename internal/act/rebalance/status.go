@@ -8,8 +8,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/evenkeel/evenkeel/internal/act/commands"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // Status is the current state of a Runner.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // latestShrink is when Kafka at the latest removes followers that cannot reach a new leader.

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/nodes"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // hiddenShrink is when Kafka removes the followers with a replica.lag.time.max.ms that evenkeel cannot read.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/disks"
@@ -18,7 +19,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/leaders"
 	"github.com/evenkeel/evenkeel/internal/evaluate/risks"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // Analysis follows one cluster from poll to poll. It is not safe for concurrent use.

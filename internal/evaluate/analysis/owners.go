@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // findOwners matches only names that are new, because trying every pattern in every poll would be expensive.

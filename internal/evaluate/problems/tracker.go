@@ -5,9 +5,9 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // Tracker tracks the problems of a cluster from poll to poll.

@@ -11,8 +11,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // riskCheck looks for one kind of risk.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // API keys.

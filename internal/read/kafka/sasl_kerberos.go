@@ -7,7 +7,7 @@ import (
 	"github.com/IBM/sarama"
 	promconfig "github.com/prometheus/common/config"
 
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 

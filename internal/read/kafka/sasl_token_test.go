@@ -19,7 +19,7 @@ import (
 	"github.com/IBM/sarama"
 	"golang.org/x/oauth2"
 
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // tokenSource returns numbered tokens, or an error.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // Options configure a Prober.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // PeerChain returns the certificates on which the trust in the other side of a connection rests, nil without TLS.

@@ -18,7 +18,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // DialFunc connects to addr, a HOST:PORT, before ctx ends.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/frameworks"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 const (

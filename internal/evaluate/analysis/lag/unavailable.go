@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // AddUnavailable adds the known groups that a snapshot lacks although Kafka may still have them, with an unknown status.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 const (

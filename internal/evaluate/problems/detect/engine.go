@@ -6,8 +6,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // BuiltInAlerts contains the alerts without any overrides. It must not be changed.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
-	"github.com/evenkeel/evenkeel/internal/run/config"
 )
 
 // Impact contains the partitions and groups that are affected by one cause, such as a broker that is down.

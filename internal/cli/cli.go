@@ -27,7 +27,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/act/commands"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // Exit statuses for invalid arguments or an invalid configuration.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // parsed returns the options of a command line.
@@ -223,7 +223,7 @@ func TestKafkaExporterErrors(t *testing.T) {
 }
 
 func TestKafkaExporterFlagsAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/from-kafka-exporter.md")
+	page, err := os.ReadFile("../../docs/reference/from-kafka-exporter.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,7 @@ import (
 
 	promconfig "github.com/prometheus/common/config"
 
-	"github.com/evenkeel/evenkeel/internal/run/config/keystore"
+	"github.com/evenkeel/evenkeel/internal/config/keystore"
 )
 
 // TLS describes an encrypted connection. The files are PEM, JKS or PKCS #12, and read again for each connection.

@@ -17,7 +17,7 @@ var yamlBlocks = regexp.MustCompile("(?s)```yaml\n(.*?)```")
 func TestDocumentedLogins(t *testing.T) {
 	var data []byte
 	for _, page := range []string{"connecting.md", "reference/connections.md"} {
-		text, err := os.ReadFile("../../../docs/" + page)
+		text, err := os.ReadFile("../../docs/" + page)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -44,7 +44,7 @@ func TestDocumentedLogins(t *testing.T) {
 
 // TestDocumentedDefaults checks that the example in docs/reference/configuration.md has every key with its default.
 func TestDocumentedDefaults(t *testing.T) {
-	data, err := os.ReadFile("../../../docs/reference/configuration.md")
+	data, err := os.ReadFile("../../docs/reference/configuration.md")
 	if err != nil {
 		t.Fatal(err)
 	}

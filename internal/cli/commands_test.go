@@ -12,7 +12,7 @@ import (
 
 	"github.com/prometheus/common/promslog"
 
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // TestStopIsLimited stops evenkeel while an election or a reload does not end. The systemd unit

@@ -25,7 +25,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // TestReleases checks that everything that a release offered or stored still works. Each folder in
@@ -116,7 +116,7 @@ var (
 // documentedMetrics returns the labels of each metric in docs/reference/metrics.md, which is generated from the code. It does
 // not have the labels of evenkeel's own metrics, and few of the zk_* metrics that are passed on from the servers.
 func (r release) documentedMetrics() map[string][]string {
-	page, err := os.ReadFile("../../../docs/reference/metrics.md")
+	page, err := os.ReadFile("../../docs/reference/metrics.md")
 	if err != nil {
 		r.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/internal/act/commands"
-	"github.com/evenkeel/evenkeel/internal/run/config"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 var (
