@@ -21,7 +21,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
-	"github.com/evenkeel/evenkeel/internal/read/probe"
+	"github.com/evenkeel/evenkeel/internal/read/writeprobe"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
 	"github.com/evenkeel/evenkeel/internal/report/recent"
 	"github.com/evenkeel/evenkeel/internal/util/memory"
@@ -55,8 +55,8 @@ type Watcher struct {
 	reader     *poll.Reader
 	analysis   *analysis.Analysis // nil before the first poll and after a failed one
 	table      alert.Table
-	prober     *probe.Prober // nil if this instance does not probe
-	lock       Lock          // of the rebalancer; nil if this is the only instance
+	prober     *writeprobe.Prober // nil if this instance does not probe
+	lock       Lock               // of the rebalancer; nil if this is the only instance
 	exposition *collectors.Exposition
 	alerts     Alerts
 	state      *state.File
