@@ -4,7 +4,6 @@ package leaders
 import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 )
 
@@ -46,8 +45,4 @@ var Kinds = detect.Table{
 		Alerts:  detect.Alerts{alert.UncleanElection},
 		Forbids: detect.ForbidsNothing,
 	},
-}
-
-func electableBrokers(d *detect.Detector, _ *cluster.Problem) []alertstate.Observation {
-	return d.NodeCulprits(d.Snapshot.History.Electable)
 }
