@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
@@ -73,7 +72,7 @@ func (r *pollState) markClosed(b *cluster.Broker) {
 	case at.IsZero():
 	case b.Probe.Answered() && at.Before(r.Started):
 		r.reader.closed.CompareAndDelete(b.ID, at)
-	case b.Probe.Err != nil && activity.ClosedAt(b.Probe).IsZero():
-		b.Probe.Err = &activity.ClosedError{At: at, Err: b.Probe.Err}
+	case b.Probe.Err != nil && cluster.ClosedAt(b.Probe).IsZero():
+		b.Probe.Err = &cluster.ClosedError{At: at, Err: b.Probe.Err}
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
@@ -59,7 +58,7 @@ func TestClosedConnectionCountsUntilBrokerResponds(t *testing.T) {
 		for _, step := range []struct{ isSilent, hangs bool }{{true, false}, {true, false}, {false, false}, {true, true}} {
 			time.Sleep(time.Second)
 			f.hang["probe 0 b:9000"] = step.isSilent
-			clustertest.Equal(t, "hangs", activity.Hangs(p.poll(t).Broker(0).Probe), step.hangs)
+			clustertest.Equal(t, "hangs", cluster.Hangs(p.poll(t).Broker(0).Probe), step.hangs)
 		}
 	})
 }

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"errors"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/util/security"
 )
@@ -35,3 +36,24 @@ func IsDropped(err error) bool {
 	// Brokers before Kafka 1.0 answer the SASL handshake, and then reject a login by closing the connection.
 	return security.IsClosed(err) && !errors.Is(err, ErrLoginFailed)
 }
+
+// ClosedError is the failed probe of a broker that has closed the connection on which it last responded.
+type ClosedError struct {
+	At  time.Time
+	Err error
+}
+
+func (e *ClosedError) Error() string { return e.Err.Error() }
+func (e *ClosedError) Unwrap() error { return e.Err }
+
+// ClosedAt returns when a broker that fails its probe has closed its connection, or zero.
+func ClosedAt(p Probe) time.Time {
+	if closed, ok := errors.AsType[*ClosedError](p.Err); ok {
+		return closed.At
+	}
+	return time.Time{}
+}
+
+// Hangs reports whether a broker has stopped responding without closing its connection. A process that ends closes it on
+// every kind of network, whatever is found at its address afterwards.
+func Hangs(p Probe) bool { return p.Status == BrokerTimeout && ClosedAt(p).IsZero() }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
@@ -92,7 +91,7 @@ func (p *Prober) forgetUnreachable(s *cluster.Snapshot) {
 			b.hangs = now.AcceptsNothing()
 			continue
 		}
-		b.hangs = b.hangs && !now.IsDown() && activity.Hangs(now.Probe)
+		b.hangs = b.hangs && !now.IsDown() && cluster.Hangs(now.Probe)
 		if !b.hangs {
 			b.waitingSince = time.Time{}
 			b.ackTimes = nil

@@ -10,7 +10,6 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
@@ -26,7 +25,7 @@ func TestUnreachable(t *testing.T) {
 	}{
 		"it hung, and has no threads left": {time.Minute, cluster.BrokerTimeout, nil, true},
 		"it hung, and is restarted":        {time.Minute, cluster.BrokerRefused, nil, false},
-		"it hung, and its host reboots":    {time.Minute, cluster.BrokerTimeout, &activity.ClosedError{At: clustertest.T0}, false},
+		"it hung, and its host reboots":    {time.Minute, cluster.BrokerTimeout, &cluster.ClosedError{At: clustertest.T0}, false},
 		"its network failed":               {0, cluster.BrokerTimeout, nil, false},
 	} {
 		t.Run(name, func(t *testing.T) {

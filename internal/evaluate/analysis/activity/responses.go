@@ -2,7 +2,6 @@ package activity
 
 import (
 	"cmp"
-	"errors"
 	"slices"
 	"time"
 
@@ -51,7 +50,7 @@ func countSlowResponses(before map[int32]cluster.Responses, next *cluster.Snapsh
 		}
 		r := before[b.ID]
 		// Further timeouts belong to the same pause.
-		isFirstTimeout := Hangs(b.Probe) && !r.IsSilent && len(times) > 0
+		isFirstTimeout := cluster.Hangs(b.Probe) && !r.IsSilent && len(times) > 0
 		isMeasured := b.Probe.Answered() || isFirstTimeout
 		if isMeasured && !b.Probe.WasStalled {
 			// With two brokers, the lower median is the faster one.
@@ -76,27 +75,6 @@ func addResponse(r *cluster.Responses, took, peers, threshold time.Duration, now
 		*r = cluster.Responses{Fastest: r.Fastest}
 	}
 }
-
-// ClosedError is the failed probe of a broker that has closed the connection on which it last responded.
-type ClosedError struct {
-	At  time.Time
-	Err error
-}
-
-func (e *ClosedError) Error() string { return e.Err.Error() }
-func (e *ClosedError) Unwrap() error { return e.Err }
-
-// ClosedAt returns when a broker that fails its probe has closed its connection, or zero.
-func ClosedAt(p cluster.Probe) time.Time {
-	if closed, ok := errors.AsType[*ClosedError](p.Err); ok {
-		return closed.At
-	}
-	return time.Time{}
-}
-
-// Hangs reports whether a broker has stopped responding without closing its connection. A process that ends closes it on
-// every kind of network, whatever is found at its address afterwards.
-func Hangs(p cluster.Probe) bool { return p.Status == cluster.BrokerTimeout && ClosedAt(p).IsZero() }
 
 // followQueues returns since when each ZooKeeper server's queue has been long.
 func followQueues(before map[string]time.Time, next *cluster.Snapshot, slowQueue float64) map[string]time.Time {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 )
 
 // shortestSession is the shortest default time after which a controller notices that a broker has crashed.
@@ -54,7 +53,7 @@ func (t *Tracker) previousPoll() *cluster.Snapshot { return cmp.Or(t.previous, &
 func (t *Tracker) isControlledShutdown(s *cluster.Snapshot, b *cluster.Broker) bool {
 	previous := t.previousPoll()
 	old := previous.Broker(b.ID)
-	if old == nil || activity.Hangs(b.Probe) {
+	if old == nil || cluster.Hangs(b.Probe) {
 		return false
 	}
 	// The process has kept running, so it has lost its session.
@@ -62,7 +61,7 @@ func (t *Tracker) isControlledShutdown(s *cluster.Snapshot, b *cluster.Broker) b
 		return false
 	}
 	// If the broker stopped during the previous poll, that poll may have read the ISRs before.
-	wasStopped := !old.Probe.Answered() && !activity.ClosedAt(old.Probe).After(previous.Started)
+	wasStopped := !old.Probe.Answered() && !cluster.ClosedAt(old.Probe).After(previous.Started)
 	if wasStopped && cluster.KnowsISRs(previous) && !isHandingOver(previous, b.ID) {
 		return false
 	}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 )
 
@@ -20,7 +19,7 @@ func TestSilentBroker(t *testing.T) {
 		closedAfter := func(d time.Duration) change {
 			return func(s *cluster.Snapshot) {
 				s.Disconnected = s.Started.Add(d)
-				s.Brokers[0].Probe = cluster.Probe{Status: p.Status, Err: &activity.ClosedError{At: s.Disconnected, Err: p.Err}}
+				s.Brokers[0].Probe = cluster.Probe{Status: p.Status, Err: &cluster.ClosedError{At: s.Disconnected, Err: p.Err}}
 			}
 		}
 		closed := closedAfter(-1)
