@@ -30,6 +30,48 @@ func TestSubjectsAreIndependent(t *testing.T) {
 	}
 }
 
+// layers lists the folders from the bottom to the top. A package may import its own layer and those below it.
+var layers = [][]string{
+	{"internal/config"},
+	{"internal/util"},
+	{"internal/advice", "internal/alert", "internal/cluster"},
+	{"internal/read"},
+	{"internal/evaluate"},
+	{"internal/report"},
+	{"internal/act"},
+	{"alerts", "collectors", "exporter"},
+	{"internal/cli"},
+	{"internal/testutil", "test"},
+}
+
+// layerOf returns the index of a package in layers, or -1.
+func layerOf(pkg string) int {
+	return slices.IndexFunc(layers, func(folders []string) bool {
+		return slices.ContainsFunc(folders, func(folder string) bool {
+			return strings.HasPrefix(pkg+"/", modulePrefix+folder+"/")
+		})
+	})
+}
+
+func TestImportsPointDownwards(t *testing.T) {
+	for pkg, imports := range importsByPackage(t) {
+		// Only the main package is outside of the folders.
+		if len(imports) == 0 || pkg+"/" == modulePrefix {
+			continue
+		}
+		layer := layerOf(pkg)
+		if layer < 0 {
+			t.Errorf("%s is in no layer: add its folder to layers", pkg)
+			continue
+		}
+		for _, imported := range imports {
+			if layerOf(imported) > layer {
+				t.Errorf("%s imports %s from a higher layer: move what they share to a lower one", pkg, imported)
+			}
+		}
+	}
+}
+
 // importsByPackage returns what each package of the module imports, without its tests.
 func importsByPackage(t *testing.T) map[string][]string {
 	t.Helper()
