@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/round"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
@@ -53,19 +54,9 @@ func (c *cachedConfigs) duration(key string, unit time.Duration) time.Duration {
 	return time.Duration(min(max(n, 0), int64(cluster.Forever/unit))) * unit
 }
 
-// keepBrokers returns what is known about some brokers, with empty entries for new ones. It forgets the others, because
-// a broker that does not answer may restart with other configs or disks.
-func keepBrokers[T any](known map[int32]*T, nodes []kafka.Node) map[int32]*T {
-	kept := make(map[int32]*T, len(nodes))
-	for _, n := range nodes {
-		kept[n.ID] = cmp.Or(known[n.ID], new(T))
-	}
-	return kept
-}
-
 // refreshBrokerConfigs requests some settings from the brokers in a cache.
 func (r *pollState) refreshBrokerConfigs(ctx context.Context, cache map[int32]*cachedConfigs, nodes []kafka.Node, keys ...string) {
-	concurrently(nodes, func(_ int, n kafka.Node) error {
+	round.Concurrently(nodes, func(_ int, n kafka.Node) error {
 		values, err := r.reader.brokers.BrokerConfigs(ctx, n, keys...)
 		cache[n.ID].store(r.Started, values, err)
 		return err
@@ -111,11 +102,11 @@ func (r *pollState) readReplicaLagTimes(ctx context.Context) {
 	if r.ReplicaLagTime == 0 {
 		return
 	}
-	nodes := slices.DeleteFunc(r.answeringWith(func(i kafka.Identity) bool { return i.Configs }), func(n kafka.Node) bool {
-		return r.prev.History.Leadership[n.ID].Proof != cluster.OnTrial
+	nodes := slices.DeleteFunc(r.AnsweringWith(func(i kafka.Identity) bool { return i.Configs }), func(n kafka.Node) bool {
+		return r.Prev.History.Leadership[n.ID].Proof != cluster.OnTrial
 	})
 	// The cache keeps one failed request from shortening the trial.
-	r.reader.replicaLagTimes = keepBrokers(r.reader.replicaLagTimes, nodes)
+	r.reader.replicaLagTimes = round.KeepBrokers(r.reader.replicaLagTimes, nodes)
 	r.refreshBrokerConfigs(ctx, r.reader.replicaLagTimes, nodes, replicaLagTimeKey)
 	for id, known := range r.reader.replicaLagTimes {
 		r.Broker(id).ReplicaLagTime = known.duration(replicaLagTimeKey, time.Millisecond)
@@ -148,8 +139,8 @@ func (r *pollState) readThrottleRates(ctx context.Context) {
 		return
 	}
 	// Before Kafka 1.1, brokers do not report their dynamic settings.
-	nodes := r.answeringWith(func(i kafka.Identity) bool { return i.Configs && !cluster.OlderRelease(i.Release, "1.1") })
-	cache := keepBrokers(r.reader.throttleRates, nodes)
+	nodes := r.AnsweringWith(func(i kafka.Identity) bool { return i.Configs && !cluster.OlderRelease(i.Release, "1.1") })
+	cache := round.KeepBrokers(r.reader.throttleRates, nodes)
 	r.reader.throttleRates = cache
 	if ctx.Err() == nil {
 		due := slices.DeleteFunc(nodes, func(n kafka.Node) bool { return r.Started.Sub(cache[n.ID].tried) < throttleInterval })

@@ -364,7 +364,7 @@ func TestLeaderRebalance(t *testing.T) {
 		if s := kraftPoller(t, f).poll(t); s.LeaderRebalance != nil {
 			t.Errorf("got %v for an invalid value, want nil", *s.LeaderRebalance)
 		}
-		f.brokerConfigs = map[string]string{leaderRebalanceKey: "false"}
+		f.brokerConfigs = map[string]string{"auto.leader.rebalance.enable": "false"}
 		p := kraftPoller(t, f)
 		for range 2 { // the second poll does not read it
 			if s := p.poll(t); s.LeaderRebalance == nil || *s.LeaderRebalance {
@@ -378,14 +378,14 @@ func TestLeaderRebalance(t *testing.T) {
 func TestReplicaLagTimeOfTrial(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newKRaft()
-		f.brokerConfigs = map[string]string{replicaLagTimeKey: "30000"}
+		f.brokerConfigs = map[string]string{"replica.lag.time.max.ms": "30000"}
 		p := kraftPoller(t, f)
 		p.poll(t)
-		f.brokerConfigs[replicaLagTimeKey] = "60000"
+		f.brokerConfigs["replica.lag.time.max.ms"] = "60000"
 		if got := p.poll(t).Broker(1).ReplicaLagTime; got != time.Minute {
 			t.Errorf("got %s during the trial, want 1m", got)
 		}
-		delete(f.brokerConfigs, replicaLagTimeKey)
+		delete(f.brokerConfigs, "replica.lag.time.max.ms")
 		if got := p.poll(t).Broker(1).ReplicaLagTime; got != time.Minute {
 			t.Errorf("got %s from a poll that could not read the limit, want 1m", got)
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/round"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
@@ -17,11 +18,11 @@ const maxEpochEndsFailure = time.Hour
 // readEpochEnds asks the leaders where the past epochs end in which earlier polls have read high watermarks.
 func (r *pollState) readEpochEnds(ctx context.Context) {
 	requested := r.pastEpochsByLeader()
-	leaders := slices.DeleteFunc(answering(r.Snapshot), func(n kafka.Node) bool { return requested[n.ID] == nil || !r.mayAskForOffsets(n) })
-	ctx, cancel := withShare(ctx, 3)
+	leaders := slices.DeleteFunc(round.Answering(r.Snapshot), func(n kafka.Node) bool { return requested[n.ID] == nil || !r.MayAskForOffsets(n) })
+	ctx, cancel := round.WithShare(ctx, 3)
 	defer cancel()
 	responses := make([]kafka.Offsets, len(leaders))
-	errs := concurrently(leaders, func(i int, n kafka.Node) (err error) {
+	errs := round.Concurrently(leaders, func(i int, n kafka.Node) (err error) {
 		responses[i], err = r.reader.brokers.EpochEnds(ctx, n, requested[n.ID])
 		return err
 	})
@@ -35,7 +36,7 @@ func (r *pollState) readEpochEnds(ctx context.Context) {
 			for id := range partitions {
 				end := responses[i][topic][id]
 				if err := cmp.Or(errs[i], end.Err); err != nil && !givesUp {
-					failure = moreSevere(failure, err)
+					failure = round.MoreSevere(failure, err)
 					continue
 				}
 				r.Replication.EpochEnds[cluster.PartitionName{Topic: topic, Partition: id}] = end.Offset
@@ -51,13 +52,13 @@ func (r *pollState) readEpochEnds(ctx context.Context) {
 
 func (r *pollState) pastEpochsByLeader() map[int32]map[string]map[int32]int32 {
 	metadata, ok := r.Metadata.Get()
-	if !ok || r.lookups.PastEpochs == nil {
+	if !ok || r.Lookups.PastEpochs == nil {
 		return nil
 	}
 	epochs := map[int32]map[string]map[int32]int32{}
 	for i := range metadata.Topics {
 		t := &metadata.Topics[i]
-		for id, epoch := range r.lookups.PastEpochs(t) {
+		for id, epoch := range r.Lookups.PastEpochs(t) {
 			leader := t.Partition(id).Leader
 			if epochs[leader] == nil {
 				epochs[leader] = map[string]map[int32]int32{}

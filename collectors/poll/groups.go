@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/round"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/lag"
@@ -17,7 +18,7 @@ import (
 )
 
 func (r *pollState) readGroups(ctx context.Context) {
-	r.source(cluster.SourceGroups, func() ([]cluster.Fault, error) {
+	r.ReadSource(cluster.SourceGroups, func() ([]cluster.Fault, error) {
 		faults, err := r.readCoordinators(ctx)
 		if err != nil {
 			r.Groups = cluster.FailedResult[*cluster.Groups](err)
@@ -29,9 +30,9 @@ func (r *pollState) readGroups(ctx context.Context) {
 func (r *pollState) readCoordinators(ctx context.Context) ([]cluster.Fault, error) {
 	metadata, ok := r.Metadata.Get()
 	if !ok {
-		return nil, dependsOn(cluster.SourcePartitions)
+		return nil, round.DependsOn(cluster.SourcePartitions)
 	}
-	coordinators := answering(r.Snapshot)
+	coordinators := round.Answering(r.Snapshot)
 	if len(coordinators) == 0 {
 		return nil, fmt.Errorf("%w (no broker answers)", cluster.ErrDepends)
 	}
@@ -41,7 +42,7 @@ func (r *pollState) readCoordinators(ctx context.Context) ([]cluster.Fault, erro
 	var old oldGroups
 	var wg sync.WaitGroup
 	wg.Go(func() { old = r.readOldGroups(ctx) })
-	errs := concurrently(coordinators, func(i int, n kafka.Node) error {
+	errs := round.Concurrently(coordinators, func(i int, n kafka.Node) error {
 		all[i] = coordinatedGroups{pollState: r, metadata: metadata, node: n, identity: r.reader.brokers.Identity(n)}
 		return all[i].read(ctx)
 	})
@@ -56,7 +57,7 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 	failed := 0
 	metadata, _ := r.Metadata.Get()
 	for i := range all {
-		r.hasListedGroups = r.hasListedGroups || len(all[i].listed) > 0
+		r.HasListedGroups = r.HasListedGroups || len(all[i].listed) > 0
 		if errs[i] != nil {
 			all[i].fail(errs[i])
 			failed++
@@ -72,7 +73,7 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 		Old:              old.Groups,
 		OldLimited:       old.Limited,
 		OldUnknown:       old.failed,
-		IsListEmpty:      !r.hasListedGroups && !r.reader.excludesAllGroups(),
+		IsListEmpty:      !r.HasListedGroups && !r.reader.excludesAllGroups(),
 	}
 	for i := range all {
 		for group, topics := range all[i].topics {
@@ -223,7 +224,7 @@ func (g *coordinatedGroups) fail(err error) {
 
 // addFault keeps the first error of each reason, because all groups may have the same.
 func (g *coordinatedGroups) addFault(err error) {
-	fault := brokerFault(g.node.ID, err)
+	fault := round.BrokerFault(g.node.ID, err)
 	if !slices.ContainsFunc(g.faults, func(f cluster.Fault) bool { return f.Reason == fault.Reason }) {
 		g.faults = append(g.faults, fault)
 	}
@@ -279,7 +280,7 @@ func (g *coordinatedGroups) list(ctx context.Context) ([]kafka.ListedGroup, erro
 	if !errors.Is(err, kafka.ErrLoading) {
 		return listed, err
 	}
-	before, _ := g.prev.Groups.Get()
+	before, _ := g.Prev.Groups.Get()
 	if before == nil {
 		return nil, err
 	}
@@ -299,7 +300,7 @@ func (g *coordinatedGroups) list(ctx context.Context) ([]kafka.ListedGroup, erro
 // rememberWorkers remembers groups that do not consume topics, such as that of Kafka Connect workers,
 // for a day after they have lost all members.
 func (r *pollState) rememberWorkers() {
-	before, ok := r.prev.Groups.Get()
+	before, ok := r.Prev.Groups.Get()
 	if !ok {
 		return
 	}

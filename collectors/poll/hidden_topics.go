@@ -49,7 +49,7 @@ func (r *pollState) findHiddenTopics() {
 func (r *pollState) awaitSecondListing(omittedBefore []string) map[string]bool {
 	listedOnce := map[string]bool{}
 	for id, dirs := range r.reader.logDirs {
-		_, isNewListing := r.logDirsRead[id]
+		_, isNewListing := r.LogDirsRead[id]
 		for _, topic := range dirs.omittedTopics {
 			_, wasOmitted := slices.BinarySearch(omittedBefore, topic)
 			_, isDecided := listedOnce[topic]
@@ -69,7 +69,7 @@ func (r *pollState) awaitSecondListing(omittedBefore []string) map[string]bool {
 
 // hasOffsetsTopic reports whether groups have implied the offsets topic, which is never deleted.
 func (r *pollState) hasOffsetsTopic() bool {
-	return r.hasListedGroups || slices.Contains(r.reader.omittedTopics, cluster.OffsetsTopic)
+	return r.HasListedGroups || slices.Contains(r.reader.omittedTopics, cluster.OffsetsTopic)
 }
 
 // rememberHiddenTopics updates the HiddenTopic of each known broker, and returns them. The only sign of hidden topics may
@@ -102,7 +102,7 @@ func (r *pollState) awaitsLogs(id int32) bool {
 	if b := r.Broker(id); b == nil || b.IsDown() || !b.Probe.Answered() {
 		return true
 	}
-	_, isRead := r.logDirsRead[id]
+	_, isRead := r.LogDirsRead[id]
 	dirs := r.reader.logDirs[id]
 	return dirs != nil && !isRead && !kafka.IsUnauthorized(dirs.Err)
 }

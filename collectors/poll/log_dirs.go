@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/round"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/util/retry"
@@ -41,19 +42,19 @@ func isFailed(dir cluster.LogDir) bool { return dir.Failed }
 
 // readLogDirs reads the log directories of the brokers whose turn it is, and adds what is known of all.
 func (r *pollState) readLogDirs(ctx context.Context) {
-	nodes := r.answeringWith(func(i kafka.Identity) bool { return i.LogDirs })
+	nodes := r.AnsweringWith(func(i kafka.Identity) bool { return i.LogDirs })
 	r.SkipsLogDirs = r.reader.cfg.Kafka.SkipLogDirs
 	if len(nodes) == 0 || r.SkipsLogDirs {
 		return
 	}
-	r.source(cluster.SourceLogDirs, func() (faults []cluster.Fault, err error) {
+	r.ReadSource(cluster.SourceLogDirs, func() (faults []cluster.Fault, err error) {
 		r.refreshLogDirs(ctx, nodes)
 		succeeded := false
 		for _, n := range nodes {
 			known := r.reader.logDirs[n.ID]
 			switch {
 			case known.Err != nil:
-				faults = append(faults, brokerFault(n.ID, known.Err))
+				faults = append(faults, round.BrokerFault(n.ID, known.Err))
 				err = known.Err
 			case !known.Due.IsZero():
 				succeeded = true
@@ -84,7 +85,7 @@ func (r *pollState) dueForLogDirs(nodes []kafka.Node) []kafka.Node {
 	}
 	var urgent, due []kafka.Node
 	for _, n := range nodes {
-		if slices.Contains(r.distrusted, n) {
+		if slices.Contains(r.Distrusted, n) {
 			continue
 		}
 		d := known[n.ID]
@@ -112,10 +113,10 @@ func (r *pollState) dueForLogDirs(nodes []kafka.Node) []kafka.Node {
 
 // refreshLogDirs reads from the brokers that are due.
 func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
-	known := keepBrokers(r.reader.logDirs, nodes)
+	known := round.KeepBrokers(r.reader.logDirs, nodes)
 	r.reader.logDirs = known
 	due := r.dueForLogDirs(nodes)
-	errs := concurrently(due, func(_ int, n kafka.Node) error {
+	errs := round.Concurrently(due, func(_ int, n kafka.Node) error {
 		dirs, err := r.reader.brokers.LogDirs(ctx, n)
 		// With an error, there may still be some directories.
 		if len(dirs) > 0 {
@@ -146,11 +147,11 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 			}
 			r.reader.setCapacity(&d.dirs[j])
 			countMessages(r.Snapshot, &d.dirs[j])
-			d.dirs[j].SetSizes(r.prev.Reassignments)
+			d.dirs[j].SetSizes(r.Prev.Reassignments)
 		}
 		d.omittedTopics = omittedLogs(r.Snapshot, d.dirs)
 		d.isCompared = d.Err == nil && r.Metadata.OK()
-		r.logDirsRead[n.ID] = d.read
+		r.LogDirsRead[n.ID] = d.read
 	}
 }
 

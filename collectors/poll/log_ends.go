@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/round"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/replication"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
@@ -42,7 +43,7 @@ func (r *pollState) readReplicas(ctx context.Context) {
 	}
 	metadata, _ := r.Metadata.Get()
 	cutoff := r.Outcomes[cluster.SourceOffsets].Started.Add(-replication.MinStall(r.Snapshot))
-	wanted := slices.Concat(p.stalls.Wanted(metadata, r.prev, cutoff), r.wantedFollowers(metadata))
+	wanted := slices.Concat(p.stalls.Wanted(metadata, r.Prev, cutoff), r.wantedFollowers(metadata))
 	r.Replication.LogEnds = r.requestLogEnds(ctx, wanted)
 	r.Replication.Stalled = p.stalls.Observe(metadata, r.Replication.LogEnds, cutoff, time.Now())
 	p.firstLogEnds = cmp.Or(p.firstLogEnds, time.Now())
@@ -88,14 +89,14 @@ func (r *pollState) wantedFollowers(metadata *cluster.TopicMetadata) (wanted []c
 // requestLogEnds returns the log ends that brokers report.
 func (r *pollState) requestLogEnds(ctx context.Context, replicas []cluster.Replica) map[cluster.Replica]cluster.Offset {
 	requested := partitionsByBroker(replicas)
-	nodes := slices.DeleteFunc(answering(r.Snapshot), func(n kafka.Node) bool {
+	nodes := slices.DeleteFunc(round.Answering(r.Snapshot), func(n kafka.Node) bool {
 		isDue := requested[n.ID] != nil && r.reader.logEndSupport[n.ID].backoff.Check(r.Started) == nil
-		return !isDue || !r.mayAskForOffsets(n)
+		return !isDue || !r.MayAskForOffsets(n)
 	})
-	ctx, cancel := withShare(ctx, 2)
+	ctx, cancel := round.WithShare(ctx, 2)
 	defer cancel()
 	responses := make([]kafka.LogOffsets, len(nodes))
-	errs := concurrently(nodes, func(i int, n kafka.Node) (err error) {
+	errs := round.Concurrently(nodes, func(i int, n kafka.Node) (err error) {
 		responses[i], err = r.reader.brokers.ListOffsets(ctx, n, kafka.LogEnd, requested[n.ID])
 		return err
 	})

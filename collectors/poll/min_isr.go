@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/round"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
@@ -34,7 +35,7 @@ func (r *pollState) readMinISRDefaults(ctx context.Context, metadata *cluster.To
 			r.HasOutdatedConfigs = r.HasOutdatedConfigs || known.read.Before(r.reader.configsDue)
 		}
 		if known.err != nil {
-			faults = append(faults, brokerFault(id, known.err))
+			faults = append(faults, round.BrokerFault(id, known.err))
 		}
 	}
 	values := slices.Compact(slices.Sorted(maps.Values(byBroker)))
@@ -51,15 +52,15 @@ func (r *pollState) readMinISRDefaults(ctx context.Context, metadata *cluster.To
 
 // refreshMinISRDefaults asks each broker for one topic that inherits the value, which needs no ACL on the cluster.
 func (r *pollState) refreshMinISRDefaults(ctx context.Context, metadata *cluster.TopicMetadata, topic string) {
-	nodes := r.answeringWith(func(i kafka.Identity) bool { return i.Configs })
-	known := keepBrokers(r.reader.minISRDefaults, nodes)
+	nodes := r.AnsweringWith(func(i kafka.Identity) bool { return i.Configs })
+	known := round.KeepBrokers(r.reader.minISRDefaults, nodes)
 	r.reader.minISRDefaults = known
 	// A broker that cannot reach ZooKeeper would block one of its threads for each request.
 	if r.mayBlockBroker(metadata) || r.MetadataDoubt() != "" || ctx.Err() != nil {
 		return
 	}
 	rejectsWrites := map[int32]bool{}
-	for t, p := range underMinISR(r.prev) {
+	for t, p := range underMinISR(r.Prev) {
 		if r.reader.configs[t.Name].inheritsMinISR {
 			rejectsWrites[p.Leader] = true
 		}
@@ -68,7 +69,7 @@ func (r *pollState) refreshMinISRDefaults(ctx context.Context, metadata *cluster
 		read := known[n.ID].read
 		return r.Started.Sub(read) < maxConfigAge && !read.Before(r.reader.configsDue) && !rejectsWrites[n.ID]
 	})
-	errs := concurrently(due, func(_ int, n kafka.Node) error {
+	errs := round.Concurrently(due, func(_ int, n kafka.Node) error {
 		reported, _, err := r.reader.brokers.TopicConfigs(ctx, n, []string{topic}, minISRKey)
 		// The topic may have got a value of its own since its configs were read.
 		if reported[topic][kafka.InheritedMinISRKey] == "" {
@@ -78,7 +79,7 @@ func (r *pollState) refreshMinISRDefaults(ctx context.Context, metadata *cluster
 		return err
 	})
 	lacksZooKeeper := r.Mode == cluster.ModeZooKeeper && r.reader.registry == nil
-	if i := slices.IndexFunc(errs, isTimeout); i >= 0 && lacksZooKeeper {
+	if i := slices.IndexFunc(errs, round.IsTimeout); i >= 0 && lacksZooKeeper {
 		r.reader.configTimeouts.Record(time.Now(), errs[i], configPause)
 	}
 }

@@ -5,32 +5,33 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/round"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
 // readOffsets requests the end and start offsets from every leader.
 func (r *pollState) readOffsets(ctx context.Context) {
-	r.source(cluster.SourceOffsets, func() (faults []cluster.Fault, err error) {
+	r.ReadSource(cluster.SourceOffsets, func() (faults []cluster.Fault, err error) {
 		metadata, ok := r.Metadata.Get()
 		if !ok {
-			return nil, dependsOn(cluster.SourcePartitions)
+			return nil, round.DependsOn(cluster.SourcePartitions)
 		}
 		led := r.monitoredByLeader(metadata)
-		leaders := slices.DeleteFunc(answering(r.Snapshot), func(n kafka.Node) bool { return len(led[n.ID]) == 0 })
+		leaders := slices.DeleteFunc(round.Answering(r.Snapshot), func(n kafka.Node) bool { return len(led[n.ID]) == 0 })
 		results := make([]leaderReader, len(leaders))
-		errs := concurrently(leaders, func(i int, n kafka.Node) error {
+		errs := round.Concurrently(leaders, func(i int, n kafka.Node) error {
 			results[i] = leaderReader{pollState: r, node: n, metadata: metadata, led: led[n.ID]}
 			return results[i].read(ctx)
 		})
 		answered := false
 		for i, a := range results {
 			if errs[i] != nil {
-				faults = append(faults, brokerFault(leaders[i].ID, errs[i]))
-				r.failedLeaders = append(r.failedLeaders, leaders[i])
+				faults = append(faults, round.BrokerFault(leaders[i].ID, errs[i]))
+				r.FailedLeaders = append(r.FailedLeaders, leaders[i])
 			}
 			if a.leadsNone {
-				r.distrust(a.node)
+				r.Distrust(a.node)
 			}
 			faults = append(faults, a.faults...)
 			answered = answered || a.answered
@@ -46,27 +47,13 @@ func (r *pollState) readOffsets(ctx context.Context) {
 	})
 }
 
-// mayAskForOffsets reports whether a further request for offsets is likely to get an answer from the right broker.
-func (r *pollState) mayAskForOffsets(n kafka.Node) bool {
-	return !slices.Contains(r.failedLeaders, n) && !slices.Contains(r.distrusted, n)
-}
-
 // addOffsetsFault records the failure of a further request for offsets, unless the broker has already failed.
 func (r *pollState) addOffsetsFault(broker int32, purpose string, err error) {
-	fault := brokerFault(broker, fmt.Errorf("%s: %w", purpose, err))
+	fault := round.BrokerFault(broker, fmt.Errorf("%s: %w", purpose, err))
 	o := r.Outcomes[cluster.SourceOffsets]
 	if !slices.ContainsFunc(o.Faults, func(f cluster.Fault) bool { return f.Target == fault.Target }) {
 		o.Faults = append(o.Faults, fault)
-		r.setOutcome(cluster.SourceOffsets, o)
-	}
-}
-
-// distrust records that another broker may be answering for one that denies all of its partitions. Groups that it has
-// not listed may still exist, and its disks may be those of the other broker.
-func (r *pollState) distrust(n kafka.Node) {
-	r.distrusted = append(r.distrusted, n)
-	if groups, ok := r.Groups.Get(); ok && !slices.Contains(groups.FailedCoordinators, n.ID) {
-		groups.FailedCoordinators = append(groups.FailedCoordinators, n.ID)
+		r.SetOutcome(cluster.SourceOffsets, o)
 	}
 }
 
@@ -150,7 +137,7 @@ func (r *leaderReader) read(ctx context.Context) error {
 
 func (r *leaderReader) addFault(err error) {
 	if err != nil {
-		r.faults = append(r.faults, brokerFault(r.node.ID, err))
+		r.faults = append(r.faults, round.BrokerFault(r.node.ID, err))
 	}
 }
 
@@ -197,10 +184,10 @@ func setOffsets(metadata *cluster.TopicMetadata, requested map[string][]int32, p
 	}
 	var first error
 	for _, err := range response.Errs {
-		first = moreSevere(first, err)
+		first = round.MoreSevere(first, err)
 	}
 	if missing > len(response.Errs) {
-		first = moreSevere(first, kafka.ErrNoOffset)
+		first = round.MoreSevere(first, kafka.ErrNoOffset)
 	}
 	return fmt.Errorf("no offset for %s, one of the errors: %w", cluster.Plural(missing, "partition", "partitions"), first)
 }
@@ -208,7 +195,7 @@ func setOffsets(metadata *cluster.TopicMetadata, requested map[string][]int32, p
 // readLastStable requests the last stable offsets that consumer groups may be waiting for.
 func (r *leaderReader) readLastStable(ctx context.Context) error {
 	requested := map[string][]int32{}
-	for topic, wanted := range r.lookups.LastStable {
+	for topic, wanted := range r.Lookups.LastStable {
 		for _, id := range r.led[topic] {
 			if wanted[id] {
 				requested[topic] = append(requested[topic], id)

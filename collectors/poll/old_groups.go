@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/round"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/lag"
 	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
@@ -23,7 +24,7 @@ type oldGroups struct {
 func (r *pollState) readOldGroups(ctx context.Context) (old oldGroups) {
 	defer func() {
 		if v := recover(); v != nil {
-			old = oldGroups{failed: true, faults: []cluster.Fault{{Target: "evenkeel", Reason: cluster.ReasonPanic, Err: panicked(v)}}}
+			old = oldGroups{failed: true, faults: []cluster.Fault{{Target: "evenkeel", Reason: cluster.ReasonPanic, Err: round.Panicked(v)}}}
 		}
 	}()
 	if r.reader.registry == nil || r.Mode == cluster.ModeKRaft {
@@ -43,7 +44,7 @@ func (r *pollState) readOldGroups(ctx context.Context) (old oldGroups) {
 	})
 	if err != nil {
 		old.failed = true
-		old.faults = append(old.faults, zooKeeperFault("znode /consumers", err))
+		old.faults = append(old.faults, round.ZooKeeperFault("znode /consumers", err))
 	}
 	return old
 }

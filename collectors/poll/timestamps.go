@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/round"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/lag"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
@@ -29,33 +30,33 @@ const (
 func (r *pollState) searchAges(ctx context.Context) {
 	metadata, ok := r.Metadata.Get()
 	// With very little time left, even a healthy leader would time out.
-	if !ok || !hasTime(ctx, r.reader.cfg.Poll.Timeout/10) {
+	if !ok || !round.HasTime(ctx, r.reader.cfg.Poll.Timeout/10) {
 		return
 	}
 	led := map[int32][]logSearch{}
-	for name, searches := range lag.Searches(r.lookups, r.Snapshot) {
+	for name, searches := range lag.Searches(r.Lookups, r.Snapshot) {
 		topic := metadata.Topic(name)
 		for id, search := range searches {
 			leader := topic.Partition(id).Leader
 			led[leader] = append(led[leader], logSearch{search, name, id})
 		}
 	}
-	leaders := slices.DeleteFunc(answering(r.Snapshot), func(n kafka.Node) bool { return len(led[n.ID]) == 0 || !r.mayAskForOffsets(n) })
+	leaders := slices.DeleteFunc(round.Answering(r.Snapshot), func(n kafka.Node) bool { return len(led[n.ID]) == 0 || !r.MayAskForOffsets(n) })
 	all := make([]leaderSearch, len(leaders))
-	errs := concurrently(leaders, func(i int, n kafka.Node) error {
+	errs := round.Concurrently(leaders, func(i int, n kafka.Node) error {
 		all[i] = leaderSearch{pollState: r, node: n, pending: led[n.ID]}
 		return all[i].runWithBackoff(ctx)
 	})
 	o := r.Outcomes[cluster.SourceOffsets]
 	for i, err := range errs {
-		r.timestampOffsets = append(r.timestampOffsets, all[i].found...)
+		r.TimestampOffsets = append(r.TimestampOffsets, all[i].found...)
 		if err != nil {
-			fault := brokerFault(leaders[i].ID, err)
+			fault := round.BrokerFault(leaders[i].ID, err)
 			fault.Target = cluster.LookupTarget(leaders[i].ID)
 			o.Faults = append(o.Faults, fault)
 		}
 	}
-	r.setOutcome(cluster.SourceOffsets, o)
+	r.SetOutcome(cluster.SourceOffsets, o)
 }
 
 type logSearch struct {
@@ -136,7 +137,7 @@ func (r *leaderSearch) round(ctx context.Context, timeout time.Duration) error {
 		f := response[s.topic][s.partition]
 		isUnsupported := errors.Is(f.Err, kafka.ErrNoTimestamps)
 		if f.Err != nil && !isUnsupported {
-			r.partitionErr = moreSevere(r.partitionErr, f.Err)
+			r.partitionErr = round.MoreSevere(r.partitionErr, f.Err)
 			continue
 		}
 		found := lag.TimestampOffset{

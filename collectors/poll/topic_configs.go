@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/round"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
@@ -76,10 +77,10 @@ type topicConfig struct {
 // readConfigs reads the settings of new topics, refreshes the oldest ones, and adds all of them to
 // the metadata.
 func (r *pollState) readConfigs(ctx context.Context) {
-	r.source(cluster.SourceConfigs, func() ([]cluster.Fault, error) {
+	r.ReadSource(cluster.SourceConfigs, func() ([]cluster.Fault, error) {
 		metadata, ok := r.Metadata.Get()
 		if !ok {
-			return nil, dependsOn(cluster.SourcePartitions)
+			return nil, round.DependsOn(cluster.SourcePartitions)
 		}
 		faults := r.refreshConfigs(ctx, metadata)
 		r.addExportedConfigs(metadata)
@@ -101,7 +102,7 @@ func (r *pollState) readConfigs(ctx context.Context) {
 			t.HasPlacement = known.placement != placement{}
 			known.placement.addObservers(t)
 			// The topic is not requested in every poll.
-			if known.denial != nil && !slices.ContainsFunc(faults, isDenial) {
+			if known.denial != nil && !slices.ContainsFunc(faults, round.IsDenial) {
 				faults = append(slices.Clip(faults), *known.denial)
 			}
 		}
@@ -120,9 +121,9 @@ func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicM
 	}
 	defer func() { r.reader.configFaults = faults }()
 	read := r.reader.configsFromZooKeeper
-	if nodes := r.answeringWith(func(i kafka.Identity) bool { return i.Configs }); len(nodes) > 0 {
+	if nodes := r.AnsweringWith(func(i kafka.Identity) bool { return i.Configs }); len(nodes) > 0 {
 		// A broker in ZooKeeper mode reads the settings there, and one of its threads waits until ZooKeeper answers.
-		if migrated := r.answeringWith(func(i kafka.Identity) bool { return i.Mode == cluster.ModeKRaft }); len(migrated) > 0 {
+		if migrated := r.AnsweringWith(func(i kafka.Identity) bool { return i.Mode == cluster.ModeKRaft }); len(migrated) > 0 {
 			nodes = migrated
 		}
 		n := nodes[r.reader.configTimeouts.Failures%len(nodes)]
@@ -133,7 +134,7 @@ func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicM
 		read = func(ctx context.Context, topics []string) (topicConfigs, []cluster.Fault) {
 			return r.reader.configsFromBroker(ctx, n, topics)
 		}
-	} else if r.reader.registry == nil || len(answering(r.Snapshot)) == 0 {
+	} else if r.reader.registry == nil || len(round.Answering(r.Snapshot)) == 0 {
 		return nil
 	}
 	for batch := range slices.Chunk(due, configsBatch) {
@@ -152,9 +153,6 @@ func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicM
 	return faults
 }
 
-// RereadConfigs makes the next poll read the configs of all topics. It must not be called during a poll.
-func (p *Reader) RereadConfigs() { p.configsDue = time.Now() }
-
 // configPause is the wait after requests for settings have timed out in a row. It triples from a minute up to a day.
 func configPause(timeouts int, _ time.Duration) time.Duration {
 	return time.Duration(min(math.Pow(3, float64(timeouts-1)), 24*60)) * time.Minute
@@ -171,7 +169,7 @@ func (r *pollState) mayBlockBroker(metadata *cluster.TopicMetadata) bool {
 		return false
 	}
 	// A new topic or leader shows that ZooKeeper works.
-	before, wasRead := r.prev.Metadata.Get()
+	before, wasRead := r.Prev.Metadata.Get()
 	if !wasRead {
 		return true
 	}
@@ -215,10 +213,10 @@ func (r *pollState) problemTopics(metadata *cluster.TopicMetadata) []string {
 		return nil
 	}
 	topics := map[string]bool{}
-	for t := range underMinISR(r.prev) {
+	for t := range underMinISR(r.Prev) {
 		topics[t.Name] = true
 	}
-	if groups, ok := r.prev.Groups.Get(); ok {
+	if groups, ok := r.Prev.Groups.Get(); ok {
 		for g := range cluster.AllGroups(groups) {
 			if !g.NextLoss.IsZero() && g.Alerts() {
 				topics[g.NextLossTopic] = true
@@ -262,14 +260,14 @@ func isPartlyReplicated(t *cluster.Topic) bool {
 func (p *Reader) configsFromBroker(ctx context.Context, n kafka.Node, topics []string) (topicConfigs, []cluster.Fault) {
 	exported := p.cfg.Topics.Configs
 	reported, refused, err := p.brokers.TopicConfigs(ctx, n, topics, withKeys(topicKeys, exported)...)
-	if err == nil || isTimeout(err) {
+	if err == nil || round.IsTimeout(err) {
 		p.configTimeouts.Record(time.Now(), err, configPause)
 	}
 	if err != nil {
-		return nil, []cluster.Fault{brokerFault(n.ID, err)}
+		return nil, []cluster.Fault{round.BrokerFault(n.ID, err)}
 	}
 	configs := parseTopicConfigs(reported, exported)
-	isService := protocolOnly(p.brokers.Identity(n))
+	isService := round.ProtocolOnly(p.brokers.Identity(n))
 	count := 0
 	var first error
 	for _, topic := range topics {
@@ -283,7 +281,7 @@ func (p *Reader) configsFromBroker(ctx context.Context, n kafka.Node, topics []s
 			continue // just created or deleted
 		}
 		configs[topic] = topicConfig{damaged: true}
-		if fault := brokerFault(n.ID, fmt.Errorf("read the configs of topic %s: %w", topic, err)); isDenial(fault) {
+		if fault := round.BrokerFault(n.ID, fmt.Errorf("read the configs of topic %s: %w", topic, err)); round.IsDenial(fault) {
 			configs[topic] = topicConfig{denial: &fault}
 		}
 		count++
@@ -292,7 +290,7 @@ func (p *Reader) configsFromBroker(ctx context.Context, n kafka.Node, topics []s
 	var faults []cluster.Fault
 	if first != nil {
 		first = fmt.Errorf("read the configs of %s, first error: %w", cluster.Plural(count, "topic", "topics"), first)
-		faults = append(faults, brokerFault(n.ID, first))
+		faults = append(faults, round.BrokerFault(n.ID, first))
 	}
 	return configs, faults
 }
@@ -302,7 +300,7 @@ func (p *Reader) configsFromBroker(ctx context.Context, n kafka.Node, topics []s
 func (p *Reader) configsFromZooKeeper(ctx context.Context, topics []string) (topicConfigs, []cluster.Fault) {
 	reported, faults, err := p.registry.TopicConfigs(ctx, topics)
 	if err != nil {
-		return nil, append(faults, zooKeeperFault("ZooKeeper", err))
+		return nil, append(faults, round.ZooKeeperFault("ZooKeeper", err))
 	}
 	configs := parseTopicConfigs(reported, p.cfg.Topics.Configs)
 	for _, topic := range topics {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/round"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
@@ -29,7 +30,7 @@ func (r *pollState) scanTransactions(ctx context.Context) {
 		Starts:     map[cluster.PartitionName]cluster.Offset{},
 		MaxTimeout: r.reader.sharedConfigs.duration(transactionTimeoutKey, time.Millisecond),
 	}
-	r.transactionScan = scan
+	r.TransactionScan = scan
 	if !r.reader.cfg.Shard.First() {
 		scan.Err = errors.New("only the first shard looks for open transactions")
 		return
@@ -38,9 +39,9 @@ func (r *pollState) scanTransactions(ctx context.Context) {
 		return
 	}
 	led := partitionsByLeader(metadata, func(t *cluster.Topic) bool { return !t.Deleting })
-	leaders := r.answeringWith(func(i kafka.Identity) bool { return i.StableOffsets })
+	leaders := r.AnsweringWith(func(i kafka.Identity) bool { return i.StableOffsets })
 	results := make([]activity.TransactionScan, len(leaders))
-	errs := concurrently(leaders, func(i int, n kafka.Node) (err error) {
+	errs := round.Concurrently(leaders, func(i int, n kafka.Node) (err error) {
 		leader := leaderReader{pollState: r, node: n, metadata: metadata, led: led[n.ID]}
 		results[i], err = leader.scan(ctx)
 		return err
@@ -142,10 +143,10 @@ func (r *leaderReader) missingEnds(ctx context.Context) (kafka.LogOffsets, error
 // in the last poll.
 func (r *pollState) findHeldOffsets(ctx context.Context) {
 	groups, isRead := r.Groups.Get()
-	before, wasRead := r.prev.Groups.Get()
+	before, wasRead := r.Prev.Groups.Get()
 	metadata, _ := r.Metadata.Get()
 	offsets := metadata.Topic(cluster.OffsetsTopic)
-	if !isRead || !wasRead || offsets == nil || len(r.prev.Transactions.Lasting) == 0 {
+	if !isRead || !wasRead || offsets == nil || len(r.Prev.Transactions.Lasting) == 0 {
 		return
 	}
 	stalled := map[string]*cluster.Group{}
@@ -160,7 +161,7 @@ func (r *pollState) findHeldOffsets(ctx context.Context) {
 			continue
 		}
 		stored := cluster.PartitionName{Topic: offsets.Name, Partition: cluster.CoordinatorPartition(g.Name, int32(len(offsets.Partitions)))}
-		if !slices.ContainsFunc(r.prev.Transactions.Lasting, func(t cluster.OpenTransaction) bool { return t.PartitionName == stored }) {
+		if !slices.ContainsFunc(r.Prev.Transactions.Lasting, func(t cluster.OpenTransaction) bool { return t.PartitionName == stored }) {
 			continue
 		}
 		switch isHeld, err := r.reader.brokers.HasPendingOffsets(ctx, kafka.NodeOf(r.Broker(g.Coordinator)), g.Name); {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/round"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
@@ -99,7 +100,7 @@ func (m knownGroups) coordinatedBy(n kafka.Node, i kafka.Identity, offsets *clus
 	for name, g := range m {
 		isHere := g.coordinator == n.ID || g.coordinator == anyBroker
 		// Services may map groups to partitions differently.
-		if offsets != nil && !protocolOnly(i) {
+		if offsets != nil && !round.ProtocolOnly(i) {
 			isHere = mayCoordinate(n, name, offsets)
 		}
 		if isHere {
@@ -108,13 +109,6 @@ func (m knownGroups) coordinatedBy(n kafka.Node, i kafka.Identity, offsets *clus
 	}
 	slices.SortFunc(names, func(a, b string) int { return cmp.Or(m[a].since.Compare(m[b].since), cmp.Compare(a, b)) })
 	return names
-}
-
-// isCoordinator reports whether a broker coordinates a group. Offsets is the topic with the committed
-// offsets.
-func isCoordinator(n kafka.Node, group string, offsets *cluster.Topic) bool {
-	p := offsets.Partition(cluster.CoordinatorPartition(group, int32(len(offsets.Partitions))))
-	return p != nil && p.LeaderKnown() && p.Leader == n.ID
 }
 
 // mayCoordinate is like isCoordinator, but also accepts a leader that no controller has confirmed. A broker that is asked
