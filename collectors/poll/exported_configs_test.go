@@ -8,6 +8,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/configs"
 	"github.com/evenkeel/evenkeel/internal/testutil/metricstest"
 )
 
@@ -39,15 +40,15 @@ func TestExportedConfigs(t *testing.T) {
 			t.Errorf("got requests for %v, want one", requests)
 		}
 		f.topicSettings["retention.ms"] = "7"
-		time.Sleep(maxConfigAge)
+		time.Sleep(configs.MaxAge)
 		want(t, p, retention+"7")
 	})
 	runInBubble(t, "requests fail", func(t *testing.T) {
 		f, p := setUp(t)
 		f.fail["configs 0 2 topics"] = errors.New("broken")
-		time.Sleep(maxConfigAge)
+		time.Sleep(configs.MaxAge)
 		want(t, p, retention+"-1")
-		time.Sleep(maxConfigAge + time.Second)
+		time.Sleep(configs.MaxAge + time.Second)
 		want(t, p, "!kafka_topic_config", "!kafka_topic_config_info")
 		wantNotices(t, p.poll(t), "unmatched topic config")
 		clear(f.fail)
@@ -56,7 +57,7 @@ func TestExportedConfigs(t *testing.T) {
 	runInBubble(t, "permission revoked", func(t *testing.T) {
 		f, p := setUp(t)
 		f.refused = map[string]error{"test": sarama.ErrTopicAuthorizationFailed, "__consumer_offsets": sarama.ErrTopicAuthorizationFailed}
-		time.Sleep(maxConfigAge)
+		time.Sleep(configs.MaxAge)
 		want(t, p, "!kafka_topic_config", "!kafka_topic_config_info")
 		wantNotices(t, p.poll(t), "unmatched topic config")
 	})

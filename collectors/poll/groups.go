@@ -69,7 +69,7 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 	}
 	groups := &cluster.Groups{
 		Groups:           mergeGroups(all),
-		OffsetsRetention: r.offsetsRetention(),
+		OffsetsRetention: r.Configs.OffsetsRetention(r.Round),
 		Old:              old.Groups,
 		OldLimited:       old.Limited,
 		OldUnknown:       old.failed,

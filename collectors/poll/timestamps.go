@@ -95,11 +95,11 @@ func (r *leaderSearch) runWithBackoff(ctx context.Context) error {
 func (r *leaderSearch) dropUnsupported() {
 	identity := r.reader.brokers.Identity(r.node)
 	r.pending = slices.DeleteFunc(r.pending, func(s logSearch) bool {
-		if identity.Timestamps && r.reader.isLocal(r.node, s.topic) {
+		if identity.Timestamps && r.Configs.IsLocal(s.topic, identity.Release) {
 			return false
 		}
 		// Unread configs may yet show that the topic is local, and an unsupported lookup is not repeated for an hour.
-		if _, hasConfigs := r.reader.configs[s.topic]; hasConfigs || !identity.Configs {
+		if r.Configs.HasTopic(s.topic) || !identity.Configs {
 			r.found = append(r.found, lag.TimestampOffset{Topic: s.topic, Partition: s.partition, Unsupported: true})
 		}
 		return true

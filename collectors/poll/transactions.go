@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/evenkeel/evenkeel/collectors/poll/internal/round"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -28,7 +27,7 @@ func (r *pollState) scanTransactions(ctx context.Context) {
 	scan := &activity.TransactionScan{
 		Open:       map[cluster.PartitionName]int64{},
 		Starts:     map[cluster.PartitionName]cluster.Offset{},
-		MaxTimeout: r.reader.sharedConfigs.duration(transactionTimeoutKey, time.Millisecond),
+		MaxTimeout: r.Configs.TransactionTimeout(),
 	}
 	r.TransactionScan = scan
 	if !r.reader.cfg.Shard.First() {
