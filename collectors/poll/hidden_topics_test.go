@@ -9,6 +9,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/logdirs"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
@@ -38,7 +39,7 @@ func TestDownBrokerWithHiddenTopics(t *testing.T) {
 				if isDown := s.Problem(cluster.BrokerKey(2)) != nil; isDown != stage.isDown {
 					t.Errorf("%s, poll %d: got a problem %v, want %v", name, i, isDown, stage.isDown)
 				}
-				time.Sleep(2 * logDirInterval)
+				time.Sleep(2 * logdirs.Interval)
 			}
 		})
 	}
@@ -84,7 +85,7 @@ func TestHiddenReplicasAreSaved(t *testing.T) {
 			withThirdBroker(f, map[string]cluster.TopicLogs{"secret": {Replicas: 1}})
 			p := kraftPoller(t, f)
 			next := func() *cluster.Snapshot {
-				time.Sleep(2 * logDirInterval)
+				time.Sleep(2 * logdirs.Interval)
 				s := p.poll(t)
 				p = restarted(t, f, p, s)
 				return s
@@ -130,7 +131,7 @@ func TestOnlyCompleteLogsProveRemoval(t *testing.T) {
 			}
 			// The brokers take turns.
 			listLogs := func() *cluster.Snapshot {
-				time.Sleep(logDirInterval + time.Second)
+				time.Sleep(logdirs.Interval + time.Second)
 				p.poll(t)
 				return p.poll(t)
 			}

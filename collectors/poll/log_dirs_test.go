@@ -10,6 +10,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/logdirs"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/testutil/metricstest"
@@ -29,7 +30,7 @@ func TestLogDirs(t *testing.T) {
 		if calls := f.calls("log dirs"); len(calls) != 2 || calls[0] == calls[1] {
 			t.Errorf("got requests %q, want one to each broker", calls)
 		}
-		time.Sleep(logDirInterval)
+		time.Sleep(logdirs.Interval)
 		p.poll(t)
 		if n := len(f.calls("log dirs")); n != 3 {
 			t.Errorf("got %d requests, want 3: after the first poll, the brokers take turns", n)
@@ -56,7 +57,7 @@ func TestSizesOfMovedTopics(t *testing.T) {
 		p := poller(t, f)
 
 		p.poll(t)
-		time.Sleep(logDirInterval)
+		time.Sleep(logdirs.Interval)
 		dirs := p.poll(t).Brokers[0].LogDirs
 		if len(dirs) != 1 || len(dirs[0].Sizes) != 1 || dirs[0].Sizes[moved] != 500 {
 			t.Errorf("got %+v, want only the size of %v", dirs, moved)
