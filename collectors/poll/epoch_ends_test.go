@@ -5,6 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/offsets"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/lag"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
@@ -28,7 +29,7 @@ func TestEpochEndsFail(t *testing.T) {
 		expect("without support", 0, 1)
 		f.hang["epoch ends"] = true
 		expect("after a timeout", 1, 0)
-		time.Sleep(maxEpochEndsFailure)
+		time.Sleep(offsets.MaxEpochEndsFailure)
 		expect("after giving up", 0, 1)
 	})
 }

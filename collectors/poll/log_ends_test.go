@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/offsets"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 	"github.com/evenkeel/evenkeel/internal/testutil/metricstest"
@@ -66,11 +67,11 @@ func TestServiceWithoutLogEnds(t *testing.T) {
 			metricstest.WantSeries(t, metricsOf(t, p.cfg, s), "!kafka_replication_stalls_total", `evenkeel_limited{what="replication_stalls"} 1`)
 			clustertest.Equal(t, "faults", len(s.Outcomes[cluster.SourceOffsets].Faults), 0)
 			clustertest.Equal(t, "episodes", len(s.History.ISREpisodes), 0)
-			clustertest.Equal(t, "requests", len(f.calls("log ends 1")), maxLogEndAttempts)
+			clustertest.Equal(t, "requests", len(f.calls("log ends 1")), offsets.MaxLogEndAttempts)
 
 			clear(f.fail)
 			f.logEnds = newStalledFake().logEnds
-			time.Sleep(logEndBackoff)
+			time.Sleep(offsets.LogEndBackoff)
 			metricstest.WantSeries(t, metricsOf(t, p.cfg, p.pollForTwoMinutes(t)),
 				`kafka_replication_stalls_total{broker="1"} 1`, `evenkeel_limited{what="replication_stalls"} 0`)
 		})
