@@ -6,27 +6,29 @@ import (
 	"testing"
 )
 
-const problemsPrefix = modulePrefix + "internal/evaluate/problems/"
-
-// TestSubjectsAreIndependent checks that the packages below problems import none of each other, except the shared ones.
-func TestSubjectsAreIndependent(t *testing.T) {
-	shared := []string{problemsPrefix + "detect", problemsPrefix + "explain"}
-	subjects := 0
-	for pkg, imports := range importsByPackage(t) {
-		if !strings.HasPrefix(pkg, problemsPrefix) {
-			continue
-		}
-		if !slices.Contains(shared, pkg) {
-			subjects++
-		}
-		for _, imported := range imports {
-			if strings.HasPrefix(imported, problemsPrefix) && !slices.Contains(shared, imported) {
-				t.Errorf("%s imports %s: move what they share to detect or explain", pkg, imported)
+// TestSiblingsAreIndependent checks that the subjects of problems, and the sources of a poll, import none of each other.
+func TestSiblingsAreIndependent(t *testing.T) {
+	all := importsByPackage(t)
+	for parent, shared := range map[string][]string{
+		"internal/evaluate/problems/": {"detect", "explain"},
+		"collectors/poll/internal/":   {"round"},
+	} {
+		siblings := 0
+		for pkg, imports := range all {
+			if !strings.HasPrefix(pkg, modulePrefix+parent) {
+				continue
+			}
+			siblings++
+			for _, imported := range imports {
+				name, isSibling := strings.CutPrefix(imported, modulePrefix+parent)
+				if isSibling && !slices.Contains(shared, name) {
+					t.Errorf("%s imports %s: move what they share to %s", pkg, imported, strings.Join(shared, " or "))
+				}
 			}
 		}
-	}
-	if subjects < 2 {
-		t.Errorf("found %d subjects below %s", subjects, problemsPrefix)
+		if siblings <= len(shared) {
+			t.Errorf("found %d packages below %s", siblings, parent)
+		}
 	}
 }
 
