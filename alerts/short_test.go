@@ -46,8 +46,25 @@ func TestShortRulesFile(t *testing.T) {
 	if got, err := os.ReadFile("rules.yml"); err != nil || !bytes.Equal(got, want) {
 		t.Errorf("rules.yml is out of date (%v): run make update", err)
 	}
-	if len(want) > 20_000 {
-		t.Errorf("%d bytes are too many to review", len(want))
+}
+
+// TestShortRulesStayShort keeps the file small enough to review, however many alerts it has.
+func TestShortRulesStayShort(t *testing.T) {
+	const (
+		maxRuleBytes = 1000
+		// maxLongBytes is for EvenkeelAbsent, which evenkeel cannot decide, and for a rule that defines the
+		// annotations of the others as a YAML anchor.
+		maxLongBytes = 4000
+	)
+	for _, rule := range strings.Split(string(shortRules(t, config.Alerts{})), "- alert: ")[1:] {
+		name, _, _ := strings.Cut(rule, "\n")
+		limit := maxRuleBytes
+		if name == "EvenkeelAbsent" || strings.Contains(rule, "annotations: &") {
+			limit = maxLongBytes
+		}
+		if len(rule) > limit {
+			t.Errorf("%s has %d bytes, want at most %d: decide in Go, and let the rule only select", name, len(rule), limit)
+		}
 	}
 }
 
