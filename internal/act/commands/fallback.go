@@ -11,7 +11,7 @@ import (
 // Restore makes a saved state and changes to it apply until the store has been read.
 func (m *Manager) Restore(saved State, changes ...Pending) {
 	// This copies the maps. A state that was just encoded is valid.
-	s, _ := parseState(saved.Marshal(), 0)
+	s, _ := parseState(saved.Marshal(), noRevision)
 	s.apply(changes)
 	s.expire(time.Now())
 	// The next read would otherwise add these to a store that may never have had them.

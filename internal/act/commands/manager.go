@@ -25,6 +25,8 @@ const (
 	outageTimeout = 3 * time.Second
 	// maxSaves limits how often a change is repeated because others change the state as well.
 	maxSaves = 5
+	// noRevision is the revision of a state that was never stored.
+	noRevision = -1
 )
 
 // Manager reads and changes the state of one cluster. It is safe for concurrent use.
@@ -43,6 +45,8 @@ type Manager struct {
 	// known and pending are replaced, never changed.
 	known   State
 	pending []Pending
+	// revision is that of known.
+	revision int32
 	// attempts are the latest announcements to this manager, oldest first.
 	attempts []attempt
 	fallback stateCopy
@@ -57,7 +61,13 @@ func Of(h *Handle) *Manager { return (*Manager)(h) }
 // NewManager returns a manager. The maintenance applies until the state has been read. Record adds events to the
 // history; it is called repeatedly with the same events, and may be nil.
 func NewManager(store *Store, maintenance map[string]Entry, record func(at time.Time, text string)) *Manager {
-	m := &Manager{store: store, record: record, commanded: make(chan struct{}, 1), known: State{Maintenance: maintenance}}
+	m := &Manager{
+		store:     store,
+		record:    record,
+		commanded: make(chan struct{}, 1),
+		known:     State{Maintenance: maintenance},
+		revision:  noRevision,
+	}
 	m.fallback.follow(m.known.Marshal())
 	if store != nil {
 		store.notify = m.receive
@@ -66,8 +76,8 @@ func NewManager(store *Store, maintenance map[string]Entry, record func(at time.
 }
 
 // receive publishes a state that the group has sent, so that the next poll already has it.
-func (m *Manager) receive(data []byte) {
-	if s, err := parseState(data, 0); err == nil {
+func (m *Manager) receive(data []byte, revision int32) {
+	if s, err := parseState(data, revision); err == nil {
 		m.complete(&s)
 		s.expire(time.Now())
 		m.publish(s)
@@ -112,12 +122,32 @@ func cloneEntries(s State) State {
 	}
 }
 
+// publish makes a state the known one, unless a later revision is known. Responses can overtake each other, and an
+// older state would hide a confirmed pause from the status and from elections during an outage of the store.
 func (m *Manager) publish(s State) {
 	m.mu.Lock()
-	m.known = cloneEntries(s)
-	m.fallback.follow(s.Marshal())
+	if s.Revision >= m.revision {
+		m.revision = s.Revision
+		m.known = cloneEntries(s)
+		m.fallback.follow(s.Marshal())
+	}
 	m.mu.Unlock()
 	m.Record(s.Events)
+}
+
+// read reads the store. If that returns a lower revision than was known before the request, the revisions have begun
+// again, for example because somebody has deleted the znode. The known state then no longer counts as the later one.
+func (m *Manager) read(ctx context.Context) (State, error) {
+	m.mu.Lock()
+	before := m.revision
+	m.mu.Unlock()
+	s, err := m.store.load(ctx)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if err == nil && m.revision == before {
+		m.revision = min(before, s.Revision)
+	}
+	return s, err
 }
 
 // Record adds events to the history of this instance.

@@ -91,7 +91,7 @@ func (m *Manager) Load(ctx context.Context) (s State, err error) {
 	for range maxSaves {
 		// Only a state that was read after a command failed can show that there is nothing to undo.
 		_, pending := m.published()
-		s, err = m.store.load(ctx)
+		s, err = m.read(ctx)
 		m.isUnavailable.Store(IsUnavailable(err))
 		if err == nil && len(pending) > 0 {
 			err = m.share(ctx, &s, pending)

@@ -33,7 +33,7 @@ type Store struct {
 	// initial is the state until Data has one. It may be nil.
 	initial []byte
 	// notify receives each new state before it is saved. It may be nil.
-	notify func(data []byte)
+	notify func(data []byte, revision int32)
 
 	mu    sync.Mutex
 	saved int32 // last revision that was passed to Save
@@ -124,7 +124,7 @@ func (s *Store) Keep(data []byte, revision int32) error {
 		return err
 	}
 	if s.notify != nil {
-		s.notify(data)
+		s.notify(data, revision)
 	}
 	s.saved = revision
 	s.saveErr = s.Save(state)

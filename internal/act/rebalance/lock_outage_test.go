@@ -52,6 +52,13 @@ func (p *groupPlay) beforeRequest(do func()) {
 	p.stage.beforeDo = func(int) { do() }
 }
 
+// duringNextRead sets what happens after the group has answered the next read, and before the answer arrives.
+func (p *groupPlay) duringNextRead(do func()) {
+	p.group.mu.Lock()
+	defer p.group.mu.Unlock()
+	p.group.afterLoad = do
+}
+
 func (p *groupPlay) command(c commands.Command) {
 	if _, err := p.Execute(p.stage.t.Context(), c); err != nil {
 		p.stage.t.Error(err)
@@ -73,6 +80,15 @@ func TestAutoModeDuringLockOutage(t *testing.T) {
 		"paused before": {true, func(p *groupPlay) {
 			p.command(pause)
 			outage(p)
+		}, Paused},
+		"paused during a read": {true, func(p *groupPlay) {
+			p.duringNextRead(func() { p.command(pause) })
+		}, Paused},
+		"paused during the last read before the outage": {true, func(p *groupPlay) {
+			p.duringNextRead(func() {
+				p.command(pause)
+				outage(p)
+			})
 		}, Paused},
 		"pause runs out": {true, func(p *groupPlay) {
 			p.command(commands.Command{Action: commands.Pause, For: 2 * time.Minute})

@@ -230,12 +230,18 @@ type agreed struct {
 	data           []byte
 	version        int32
 	broken         error
+	// afterLoad runs once, between the next read and its response. It may be nil.
+	afterLoad func()
 }
 
 func newAgreed() *agreed { return &agreed{version: -1} }
 
 func (e *agreed) Load(context.Context) ([]byte, int32, error) {
 	e.mu.Lock()
+	if e.afterLoad != nil {
+		defer e.afterLoad()
+		e.afterLoad = nil
+	}
 	defer e.mu.Unlock()
 	return slices.Clone(e.data), e.version, e.broken
 }
