@@ -36,7 +36,12 @@ func (w *Watcher) AcceptCluster(ctx context.Context) (id string, err error) {
 	}
 	// If both clusters have the same ID, the loss of the former topics can only be accepted once a poll has found it.
 	if s.OtherCluster != nil && id == s.LastClusterID {
-		if _, err := w.pollAfter(ctx, func() { w.analysis.Accept(id) }); err != nil {
+		_, err := w.pollAfter(ctx, func() {
+			w.analysis.Accept(id)
+			// The problem only resolves once an address is known to lead to the watched cluster.
+			w.reader.CheckBootstrapNow()
+		})
+		if err != nil {
 			return "", err
 		}
 	}

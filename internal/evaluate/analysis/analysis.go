@@ -321,7 +321,13 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.counters.RestoreEnds(saved.Ends, saved.Watermarks)
 	a.traffic = saved.Traffic
 	a.disks = disks.NewForecaster(saved.Disks)
-	a.problems = &problems.Tracker{Table: a.alerts, OnlyGroups: !a.cfg.Shard.First(), Ignores: a.ignores, Accepted: a.cfg.Risks}
+	a.problems = &problems.Tracker{
+		Table:      a.alerts,
+		OnlyGroups: !a.cfg.Shard.First(),
+		Bootstrap:  a.cfg.Kafka.Brokers,
+		Ignores:    a.ignores,
+		Accepted:   a.cfg.Risks,
+	}
 	a.problems.Restore(saved.Problems, now)
 	a.transactions = activity.NewTransactions(saved.Transactions)
 	a.reassignments = saved.Reassignments

@@ -82,6 +82,9 @@ func Of(s *cluster.Snapshot, subject cluster.ProblemSubject, name string) []clus
 	})
 }
 
+// NeedsNoData returns why a problem may resolve in a poll that has read nothing, or "" if it must stay.
+func NeedsNoData(key cluster.ProblemKey) string { return kinds.Of(key).NeedsNoData }
+
 // Kinds returns the alerts of each kind of problem. They must not be changed.
 func Kinds() map[cluster.ProblemKind][]*alert.Alert {
 	all := map[cluster.ProblemKind][]*alert.Alert{}

@@ -19,3 +19,11 @@ func TestKindsDeclareWhatTheyForbid(t *testing.T) {
 		}
 	}
 }
+
+func TestKindsDeclareWhatTheyNeed(t *testing.T) {
+	for _, k := range kinds {
+		if (k.Sees != nil) == (k.NeedsNoData != "") {
+			t.Errorf("kind %q must have either Sees or NeedsNoData", k.Name)
+		}
+	}
+}

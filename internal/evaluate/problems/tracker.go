@@ -17,6 +17,8 @@ type Tracker struct {
 	// OnlyGroups is set for the shards that export no alerts on the cluster. If they cannot read their groups,
 	// that needs an alert of its own, whatever the cause.
 	OnlyGroups bool
+	// Bootstrap contains the addresses in kafka.brokers.
+	Bootstrap []string
 	// Ignores reports whether the configuration turns off the problems of a subject, readable or not. It may be nil.
 	Ignores  func(subject cluster.ProblemSubject, name string) bool
 	Accepted config.Risks
@@ -30,7 +32,14 @@ func (t *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clus
 	if t.Table == nil {
 		t.Table = alert.Defaults()
 	}
-	r := t.engine.Update(s, detect.Settings{Kinds: kinds, Alerts: t.Table, OnlyGroups: t.OnlyGroups, Ignores: t.ignores, Accepted: t.Accepted})
+	r := t.engine.Update(s, detect.Settings{
+		Kinds:      kinds,
+		Alerts:     t.Table,
+		OnlyGroups: t.OnlyGroups,
+		Bootstrap:  t.Bootstrap,
+		Ignores:    t.ignores,
+		Accepted:   t.Accepted,
+	})
 	return r.Current, r.Started, r.Resolved
 }
 

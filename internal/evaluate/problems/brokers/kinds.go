@@ -97,20 +97,22 @@ var HealthKinds = detect.Table{
 	},
 	{
 		Name: cluster.KindRegistrations, Subject: cluster.SubjectBroker, Rank: detect.RankUnstable,
-		Check: detect.EachBroker(checkRegistrations), Sees: detect.NeedsNothing,
-		Alerts:  detect.Alerts{alert.BrokerFlapping},
-		Forbids: &detect.Prohibition{Always: cluster.ForbidLeading, StillServes: true, IsFlapping: true},
+		Check:       detect.EachBroker(checkRegistrations),
+		NeedsNoData: "it counts past restarts, which expire",
+		Alerts:      detect.Alerts{alert.BrokerFlapping},
+		Forbids:     &detect.Prohibition{Always: cluster.ForbidLeading, StillServes: true, IsFlapping: true},
 	},
 	{
 		Name: "endless roll", Rank: detect.RankUnstable,
-		Check: checkEndlessRoll, Sees: detect.NeedsNothing,
+		Check: checkEndlessRoll, Sees: (*detect.Detector).SeesAnyBroker,
 		Alerts:  detect.Alerts{alert.BrokerFlapping, alert.ControllerFlapping},
 		Forbids: detect.ForbidsNothing,
 	},
 	{
 		Name: "maintenance", Rank: detect.RankUnreachable,
-		Check: checkMaintenance, Sees: detect.NeedsNothing,
-		Forbids: detect.ForbidsNothing,
+		Check:       checkMaintenance,
+		NeedsNoData: "it shows an announcement, which has a deadline",
+		Forbids:     detect.ForbidsNothing,
 	},
 	{
 		Name: "certificate", Rank: detect.RankUnstable,

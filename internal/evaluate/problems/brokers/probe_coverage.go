@@ -37,10 +37,8 @@ func checkProbe(d *detect.Detector) {
 
 func seesProbe(d *detect.Detector, _ *cluster.Problem) bool {
 	s := d.Snapshot
-	if s.Probing == nil {
-		return true
-	}
-	return !s.Probing.IsStarting && s.Metadata.OK()
+	isStarting := s.Probing != nil && s.Probing.IsStarting
+	return !isStarting && s.Metadata.OK()
 }
 
 // explainProbe sets why a broker is not probed, and what to do.

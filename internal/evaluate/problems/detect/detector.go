@@ -30,6 +30,8 @@ type Detector struct {
 	IsBuiltIn bool
 	// OnlyGroups is true on the shards that export no alerts on the cluster.
 	OnlyGroups bool
+	// Bootstrap contains the addresses in kafka.brokers.
+	Bootstrap []string
 	// Problems contains what the checks have added so far, and Before contains the problems of the last poll.
 	Problems []*Finding
 	Before   *alertstate.Tracker
@@ -87,7 +89,7 @@ func (d *Detector) detection() *alertstate.Detection {
 		Alerts:    d.Alerts,
 		Found:     found,
 		Early:     d.early,
-		Sees:      func(p *cluster.Problem) bool { return d.kinds.Of(p.Key).Sees(d, p) },
+		Sees:      func(p *cluster.Problem) bool { return d.kinds.Of(p.Key).sees(d, p) },
 		Observe:   d.observe,
 		IsPlanned: d.isPlanned,
 		Ignores:   d.ignores,

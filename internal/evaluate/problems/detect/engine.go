@@ -27,6 +27,8 @@ type Settings struct {
 	Alerts alert.Table
 	// OnlyGroups is true on the shards that export no alerts on the cluster.
 	OnlyGroups bool
+	// Bootstrap contains the addresses in kafka.brokers.
+	Bootstrap []string
 	// Ignores reports whether the configuration turns off a problem.
 	Ignores  func(cluster.ProblemKey) bool
 	Accepted config.Risks
@@ -54,6 +56,7 @@ func (e *Engine) newDetector(s *cluster.Snapshot, c Settings) *Detector {
 		Snapshot:   s,
 		Alerts:     c.Alerts,
 		OnlyGroups: c.OnlyGroups,
+		Bootstrap:  c.Bootstrap,
 		kinds:      c.Kinds,
 		configured: &e.configured.tracker,
 		accepted:   c.Accepted,

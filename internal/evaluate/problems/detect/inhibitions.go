@@ -54,7 +54,7 @@ func (d *Detector) inhibit(kind cluster.ProblemKind, rule Inhibition) {
 			return false
 		// Dropping a problem that cannot be checked would not resolve it, and its alert would fire. So it becomes a
 		// part.
-		case rule.AsPart, old != nil && !d.kinds.Of(p.Key).Sees(d, old):
+		case rule.AsPart, old != nil && !d.kinds.Of(p.Key).sees(d, old):
 			p.Part = true
 			p.PartOf = causes[i].Key
 			return false

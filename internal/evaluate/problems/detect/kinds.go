@@ -19,8 +19,10 @@ type Kind struct {
 	// Check adds the problems of this kind.
 	Check func(*Detector)
 	// Sees reports whether the snapshot has the data in which Check would find a problem. If it does not, the problem
-	// stays open.
+	// stays open. A kind has either Sees or NeedsNoData.
 	Sees func(*Detector, *cluster.Problem) bool
+	// NeedsNoData says why a problem may resolve in a poll that has read nothing from the cluster.
+	NeedsNoData string
 	// Culprits returns the servers or topics that cause a problem. If it is nil, these are the problem's brokers.
 	Culprits func(*Detector, *cluster.Problem) []alertstate.Observation
 	// Refine changes the problems after all checks and inhibitions have run. It may be nil.
@@ -42,6 +44,11 @@ func (k *Kind) affectsObjections() bool {
 	return len(k.Alerts) > 0 && k.Subject != cluster.SubjectGroup && k.Subject != cluster.SubjectTopic
 }
 
+// sees reports whether a problem may resolve if Check has not found it again.
+func (k *Kind) sees(d *Detector, p *cluster.Problem) bool {
+	return k.NeedsNoData != "" || k.Sees(d, p)
+}
+
 // Alerts is a list of alerts.
 type Alerts = []*alert.Alert
 
@@ -49,7 +56,11 @@ type Alerts = []*alert.Alert
 type Table []Kind
 
 // riskKind is the kind of all findings of risk checks.
-var riskKind = Kind{Name: cluster.KindRisk, Subject: cluster.SubjectRisk, Sees: NeedsNothing, Forbids: ForbidsNothing}
+var riskKind = Kind{
+	Name: cluster.KindRisk, Subject: cluster.SubjectRisk,
+	NeedsNoData: "risks have a tracker of their own",
+	Forbids:     ForbidsNothing,
+}
 
 // The ranks sort problems with the same severity, the most important first.
 const (
@@ -80,7 +91,7 @@ func (t Table) Of(key cluster.ProblemKey) *Kind {
 	if key.Kind == cluster.KindRisk {
 		return &riskKind
 	}
-	return &Kind{Name: key.Kind, Sees: NeedsNothing, Forbids: ForbidsNothing}
+	return &Kind{Name: key.Kind, NeedsNoData: "this release has no check for it", Forbids: ForbidsNothing}
 }
 
 // complete adds to a problem what follows from its kind.

@@ -7,9 +7,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
-// NeedsNothing is the Sees function for problems that need no data from the cluster, such as a past event.
-func NeedsNothing(*Detector, *cluster.Problem) bool { return true }
-
 // SeesRegistry is for problems that need the registrations of the brokers.
 func SeesRegistry(d *Detector, _ *cluster.Problem) bool { return d.Snapshot.Registrations.OK() }
 

@@ -24,9 +24,10 @@ var Kinds = detect.Table{
 	},
 	{
 		Name: "election", Rank: detect.RankImbalance,
-		Check: checkElection, Sees: detect.NeedsNothing,
-		Alerts:  detect.Alerts{alert.ElectionFailed},
-		Forbids: detect.ForbidsNothing,
+		Check:       checkElection,
+		NeedsNoData: "it reports a past run from evenkeel's own journal, which expires",
+		Alerts:      detect.Alerts{alert.ElectionFailed},
+		Forbids:     detect.ForbidsNothing,
 	},
 	{
 		Name: "skew", Rank: detect.RankImbalance,
@@ -41,8 +42,9 @@ var Kinds = detect.Table{
 	},
 	{
 		Name: cluster.KeyDataLoss.Kind, Rank: detect.RankDataLoss,
-		Check: checkDataLoss, Sees: detect.NeedsNothing,
-		Alerts:  detect.Alerts{alert.UncleanElection},
-		Forbids: detect.ForbidsNothing,
+		Check:       checkDataLoss,
+		NeedsNoData: "it reports a past loss, which expires",
+		Alerts:      detect.Alerts{alert.UncleanElection},
+		Forbids:     detect.ForbidsNothing,
 	},
 }

@@ -15,19 +15,21 @@ import (
 var Kinds = detect.Table{
 	{
 		Name: cluster.KeyLostMetadata.Kind, Rank: detect.RankLostMetadata,
-		Check: checkLostMetadata, Sees: detect.NeedsNothing,
-		Alerts:  detect.Alerts{alert.MetadataLost},
-		Forbids: &detect.Prohibition{Always: detect.ForbidsHandover, Reason: detect.Because("the cluster has lost its metadata")},
+		Check:       checkLostMetadata,
+		NeedsNoData: "the analysis keeps the loss until it has seen the metadata restored, or somebody accepts it",
+		Alerts:      detect.Alerts{alert.MetadataLost},
+		Forbids:     &detect.Prohibition{Always: detect.ForbidsHandover, Reason: detect.Because("the cluster has lost its metadata")},
 	},
 	{
 		Name: "replaced cluster", Rank: detect.RankUnreachable,
-		Check: checkReplaced, Sees: detect.NeedsNothing,
-		Alerts:  detect.Alerts{alert.MetadataLost},
-		Forbids: detect.ForbidsNothing,
+		Check:       checkReplaced,
+		NeedsNoData: "the analysis keeps the loss until it has seen the metadata restored, or somebody accepts it",
+		Alerts:      detect.Alerts{alert.MetadataLost},
+		Forbids:     detect.ForbidsNothing,
 	},
 	{
 		Name: "other cluster", Rank: detect.RankUnreachable,
-		Check: checkOtherCluster, Sees: detect.NeedsNothing,
+		Check: checkOtherCluster, Sees: seesAnyAddress,
 		Alerts:  detect.Alerts{alert.ClusterReplaced},
 		Forbids: &detect.Prohibition{Always: cluster.ForbidRestarts, Reason: detect.Because("the configured addresses lead to another cluster")},
 	},
@@ -113,9 +115,10 @@ var VoterKinds = detect.Table{
 	},
 	{
 		Name: cluster.KindElections, Subject: cluster.SubjectQuorum, Rank: detect.RankVoters,
-		Check: checkTerms, Sees: detect.NeedsNothing,
-		Alerts:  detect.Alerts{alert.ControllerFlapping},
-		Forbids: &detect.Prohibition{Always: detect.ForbidsHandover, Reason: whoKeepsChanging},
+		Check:       checkTerms,
+		NeedsNoData: "it counts past elections, which expire",
+		Alerts:      detect.Alerts{alert.ControllerFlapping},
+		Forbids:     &detect.Prohibition{Always: detect.ForbidsHandover, Reason: whoKeepsChanging},
 	},
 }
 

@@ -38,6 +38,10 @@ func checkMigration(d *detect.Detector) {
 
 func seesMigration(d *detect.Detector, _ *cluster.Problem) bool {
 	// Without ZooKeeper in the configuration, the problem could never resolve.
+	if d.Snapshot.Ensemble == nil {
+		return true
+	}
+	// The modes of the brokers expire, so an unreadable cluster can look as if no migration were running.
 	_, known := cluster.PhaseOfMigration(d.Snapshot)
-	return known || d.Snapshot.Ensemble == nil
+	return known && d.SeesRemovals()
 }

@@ -129,6 +129,13 @@ func checkExtraClusters(d *detect.Detector) {
 	}
 }
 
+// seesAnyAddress reports whether a bootstrap address is known to lead to some cluster. Without any such addresses in
+// the configuration, the problem could never resolve.
+func seesAnyAddress(d *detect.Detector, _ *cluster.Problem) bool {
+	isChecked := func(address string) bool { return !slices.Contains(d.Snapshot.UncheckedAddresses, address) }
+	return len(d.Bootstrap) == 0 || slices.ContainsFunc(d.Bootstrap, isChecked)
+}
+
 func seesAddressCluster(d *detect.Detector, p *cluster.Problem) bool {
 	return !slices.Contains(d.Snapshot.UncheckedAddresses, p.Key.Subject)
 }

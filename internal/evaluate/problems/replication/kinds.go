@@ -32,9 +32,10 @@ var Kinds = detect.Table{
 	},
 	{
 		Name: cluster.KindISR, Subject: cluster.SubjectBroker, Rank: detect.RankUnstable,
-		Check: detect.EachBroker(checkISRs), Sees: detect.NeedsNothing,
-		Alerts:  detect.Alerts{alert.ISRFlapping},
-		Forbids: &detect.Prohibition{Always: cluster.ForbidLeading, StillServes: true, IsFlapping: true, IsLag: true},
+		Check:       detect.EachBroker(checkISRs),
+		NeedsNoData: "it counts past ISR shrinks, which expire",
+		Alerts:      detect.Alerts{alert.ISRFlapping},
+		Forbids:     &detect.Prohibition{Always: cluster.ForbidLeading, StillServes: true, IsFlapping: true, IsLag: true},
 	},
 }
 

@@ -15,6 +15,12 @@ import (
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
+// seesLocal reports whether checkLocal would notice a broker that evenkeel could not query. That takes the registry.
+func seesLocal(d *detect.Detector, _ *cluster.Problem) bool {
+	isUnchecked := func(b cluster.Broker) bool { return b.Contact().Status == cluster.BrokerUnknown }
+	return d.SeesRemovals() || !slices.ContainsFunc(d.Snapshot.Brokers, isUnchecked)
+}
+
 // checkLocal reports servers that evenkeel could not query because of a failure on its own side. The servers may be
 // fine.
 func checkLocal(d *detect.Detector) {
