@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -18,6 +19,7 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
 )
 
@@ -36,6 +38,20 @@ func TestGolden(t *testing.T) {
 		}
 		compareGolden(t, "verdicts_"+name, exposition(t, encoded.Cluster[len(encoded.Cluster)-1]))
 		compareGolden(t, "self_"+name, exposition(t, encoded.Self))
+	}
+}
+
+// TestEveryMetricHasValue catches a metric that is declared, but that no test has seen with a value.
+func TestEveryMetricHasValue(t *testing.T) {
+	cfg := testConfig(t)
+	text := encodeAll(t, cfg, storySnapshot()) + encodeAll(t, cfg, blindSnapshot()) + encodeAll(t, cfg, kraftSnapshot())
+	cfg.ExternalURL = "https://evenkeel.example"
+	cfg.Shard = config.Shard{Of: 2}
+	text += encodeAll(t, cfg, rareSnapshot()) + encodeAll(t, testConfig(t), rareSnapshot())
+	for _, f := range Families() {
+		if !regexp.MustCompile(`(?m)^` + f.Name + `(_bucket)?[{ ]`).MatchString(text) {
+			t.Errorf("%s has no value: give it one in a snapshot in samples_test.go, and run make update", f.Name)
+		}
 	}
 }
 
