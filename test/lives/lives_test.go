@@ -65,7 +65,7 @@ type results struct {
 
 func (r *results) play(seed uint64) {
 	s := generate(seed)
-	v, covered := play(r.t, s)
+	v, covered := playSeed(r.t, seed)
 	r.count(covered)
 	if v == nil {
 		return
@@ -99,7 +99,7 @@ func (r *results) add(v *violation) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.failed++
-	if len(r.shrunken) >= *shrunken || slices.Contains(r.shrunken, v.kind) {
+	if v.kind == crashed || len(r.shrunken) >= *shrunken || slices.Contains(r.shrunken, v.kind) {
 		return false
 	}
 	r.shrunken = append(r.shrunken, v.kind)

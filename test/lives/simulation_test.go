@@ -18,11 +18,15 @@ import (
 	"testing/synctest"
 )
 
-// TestSeeds plays random lives, as many at a time as there are cores.
+// TestSeeds plays random lives, in as many processes at a time as there are cores.
 func TestSeeds(t *testing.T) {
 	from, to, err := parseSeeds(*seeds)
 	if err != nil {
 		t.Fatal(err)
+	}
+	if *resultFile != "" {
+		playAsChild(t, from)
+		return
 	}
 	// If evenkeel panics in a goroutine of its own, the stack trace shows the seed as a label.
 	t.Setenv("GODEBUG", "tracebacklabels=1")
