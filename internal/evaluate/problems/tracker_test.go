@@ -3,8 +3,10 @@ package problems_test
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"testing"
 	"time"
+	"weak"
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -352,4 +354,26 @@ func TestGroupProblemAsEffect(t *testing.T) {
 	ps.Update(snapshot(clustertest.Alive(0)))
 	current, _, _ := ps.Update(snapshot(down))
 	clustertest.Equal(t, "stalled before", clustertest.Keys(problems.Fold(current)), "broker 0, group g")
+}
+
+// A snapshot is a large part of the live heap, so the tracker must release each one during the next update.
+func TestKeepsOnlyLastSnapshot(t *testing.T) {
+	var tracker problems.Tracker
+	poll := func(at time.Duration) (weak.Pointer[cluster.Snapshot], weak.Pointer[cluster.Groups]) {
+		groups := &cluster.Groups{Groups: []cluster.Group{{Name: "billing"}}}
+		s := clustertest.OnePartition(at, "up up up")
+		s.Groups = cluster.NewResult(groups)
+		tracker.Update(s)
+		return weak.Make(s), weak.Make(groups)
+	}
+	snapshot, groups := poll(0)
+	poll(15 * time.Second)
+	runtime.GC()
+	if snapshot.Value() != nil {
+		t.Error("the snapshot before the last one is still in memory")
+	}
+	if groups.Value() != nil {
+		t.Error("the groups of the snapshot before the last one are still in memory")
+	}
+	runtime.KeepAlive(&tracker)
 }
