@@ -8,6 +8,10 @@
 // With -brokers, it compares the CPU time for clusters that differ only in their number of brokers:
 //
 //	go run ./test/bench/scale -brokers 3,150 20000/1000
+//
+// With only -baseline, it fails if evenkeel needs more memory than another binary:
+//
+//	go run ./test/bench/scale -baseline ./evenkeel-old 20000/1000
 package main
 
 import (
@@ -33,7 +37,6 @@ import (
 )
 
 const (
-	// measuredPolls is odd, because the heap may be larger after every second poll.
 	measuredPolls = 5
 	// requests is how often each path is requested in a row, and clients is how many do that at the same time.
 	requests = 5
@@ -48,7 +51,7 @@ var (
 	warmUpPolls  = flag.Int("polls", 70, "the number of polls before the measurement")
 	binaryPath   = flag.String("binary", "", "the evenkeel to measure, instead of the one in the working directory")
 	brokerCounts = flag.String("brokers", "", "numbers of brokers to compare, such as 3,150; each is a multiple of 3")
-	baselinePath = flag.String("baseline", "", "with -brokers, another evenkeel to measure beside it")
+	baselinePath = flag.String("baseline", "", "another evenkeel to measure beside it")
 )
 
 // pollInterval is as short as the size of the cluster allows, so that the history fills quickly.
@@ -87,6 +90,9 @@ func run(ctx context.Context, sizes []string) error {
 	}
 	if *brokerCounts != "" {
 		return compareBrokers(ctx, binary, dir, sizes)
+	}
+	if *baselinePath != "" {
+		return compareWithBaseline(ctx, binary, dir, sizes)
 	}
 	fmt.Printf("Times are CPU times. The peak with clients is the memory after %d clients have read the API and the pages.\n\n", clients)
 	fmt.Println("| partitions | groups | series | CPU per poll | heap | peak memory | scrape | page | API | state file | peak with clients | minimal series |")
@@ -128,23 +134,12 @@ func measure(ctx context.Context, binary, parent string, partitions, groups int)
 		return "", err
 	}
 	defer e.stop()
-	time.Sleep(time.Duration(*warmUpPolls) * s.interval)
-	before, err := e.usage(ctx)
+	f, err := e.footprint(ctx, s.interval, measuredPolls)
 	if err != nil {
 		return "", err
 	}
-	time.Sleep(measuredPolls * s.interval)
-	after, err := e.usage(ctx)
-	if err != nil {
-		return "", err
-	}
-	resident, err := e.peakMemory() // before a large response
-	if err != nil {
-		return "", err
-	}
-	poll := (after.cpu - before.cpu) / time.Duration(max(after.polls-before.polls, 1))
-	row := fmt.Sprintf("| %d | %d | %d | %v |", partitions, groups, after.series, poll.Round(time.Millisecond))
-	row += fmt.Sprintf(" %s | %s |", megabytes(min(before.heap, after.heap)), megabytes(resident))
+	row := fmt.Sprintf("| %d | %d | %d | %v |", partitions, groups, f.series, f.cpuPerPoll.Round(time.Millisecond))
+	row += fmt.Sprintf(" %s | %s |", megabytes(f.heap), megabytes(f.peakMemory))
 	for _, path := range []string{"/metrics", "/", detailsPath} {
 		cost, size, err := e.cost(ctx, path)
 		if err != nil {
@@ -159,7 +154,7 @@ func measure(ctx context.Context, binary, parent string, partitions, groups int)
 	if err := e.browse(ctx, s.interval); err != nil {
 		return "", err
 	}
-	resident, err = e.peakMemory()
+	resident, err := e.peakMemory()
 	if err != nil {
 		return "", err
 	}
@@ -184,8 +179,9 @@ func megabytes(n int64) string { return fmt.Sprintf("%.1f MB", float64(n)/1e6) }
 
 // evenkeel is a running evenkeel.
 type evenkeel struct {
-	cmd     *exec.Cmd
-	address string
+	cmd         *exec.Cmd
+	address     string
+	collections collections
 }
 
 func start(ctx context.Context, binary, dir string, s *simulation, flags ...string) (*evenkeel, error) {
@@ -202,9 +198,13 @@ func start(ctx context.Context, binary, dir string, s *simulation, flags ...stri
 		"--poll.timeout="+s.interval.String(),
 	)
 	e.cmd.Args = append(e.cmd.Args, flags...)
-	e.cmd.Env = append(os.Environ(), "STATE_DIRECTORY="+dir)
-	e.cmd.Stderr = os.Stderr
+	e.cmd.Env = append(os.Environ(), "STATE_DIRECTORY="+dir, "GODEBUG=gctrace=1")
 	e.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	stderr, err := e.cmd.StderrPipe()
+	if err != nil {
+		return nil, err
+	}
+	go e.collections.record(stderr)
 	return e, e.cmd.Start()
 }
 
@@ -213,15 +213,56 @@ func (e *evenkeel) stop() {
 	_ = e.cmd.Wait()
 }
 
-// usage is what evenkeel has done and used since its start, and what it has now.
-type usage struct {
-	polls  int
-	cpu    time.Duration
-	series int
-	heap   int64
+// footprint is what evenkeel needs once its history is full.
+type footprint struct {
+	series           int
+	cpuPerPoll       time.Duration
+	allocatedPerPoll int64
+	heap             int64
+	peakMemory       int64
 }
 
-// usage waits for the end of a poll, and derives the live heap from the goal that the last garbage collection has set.
+// footprint waits until the history is full, and then measures a number of polls and one scrape.
+func (e *evenkeel) footprint(ctx context.Context, interval time.Duration, polls int) (footprint, error) {
+	time.Sleep(time.Duration(*warmUpPolls) * interval)
+	before, err := e.usage(ctx)
+	if err != nil {
+		return footprint{}, err
+	}
+	began := time.Now()
+	time.Sleep(time.Duration(polls) * interval)
+	after, err := e.usage(ctx)
+	if err != nil {
+		return footprint{}, err
+	}
+	finished := int64(after.polls - before.polls)
+	if finished == 0 {
+		return footprint{}, errors.New("evenkeel has finished no poll during the measurement")
+	}
+	// Rates span at least five seconds, so with a shorter interval, evenkeel keeps older metadata after most polls.
+	heap, err := e.collections.smallestHeapSince(began)
+	if err != nil {
+		return footprint{}, err
+	}
+	peak, err := e.peakMemory()
+	return footprint{
+		series:           after.series,
+		cpuPerPoll:       (after.cpu - before.cpu) / time.Duration(finished),
+		allocatedPerPoll: (after.allocated - before.allocated) / finished,
+		heap:             heap,
+		peakMemory:       peak,
+	}, err
+}
+
+// usage is what evenkeel has done and used since its start, and what it has now.
+type usage struct {
+	polls     int
+	cpu       time.Duration
+	allocated int64
+	series    int
+}
+
+// usage waits for the end of a poll, and then reads the metrics.
 func (e *evenkeel) usage(ctx context.Context) (u usage, err error) {
 	u.cpu, err = e.idle()
 	if err != nil {
@@ -232,7 +273,6 @@ func (e *evenkeel) usage(ctx context.Context) (u usage, err error) {
 		return u, err
 	}
 	defer body.Close()
-	var heapGoal, growth float64
 	lines := bufio.NewScanner(body)
 	for lines.Scan() {
 		line := lines.Text()
@@ -242,14 +282,11 @@ func (e *evenkeel) usage(ctx context.Context) (u usage, err error) {
 			continue
 		case strings.HasPrefix(line, "evenkeel_polls_total{"):
 			u.polls += int(value)
-		case strings.HasPrefix(line, "go_gc_gogc_percent "):
-			growth = 1 + value/100
-		case strings.HasPrefix(line, "go_memstats_next_gc_bytes "):
-			heapGoal = value
+		case strings.HasPrefix(line, "go_memstats_alloc_bytes_total "):
+			u.allocated = int64(value)
 		}
 		u.series++
 	}
-	u.heap = int64(heapGoal / growth)
 	return u, lines.Err()
 }
 
