@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/testutil/testhost"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
@@ -59,6 +60,20 @@ func TestUpgradeAndRollback(t *testing.T) {
 			u.expectNoChange("the old rules", u.reinstallRules)
 		})
 	}
+}
+
+// TestMemoryComparedWithRelease fails if evenkeel keeps or allocates more memory than the previous release. It logs
+// the ratio of their CPU times.
+func TestMemoryComparedWithRelease(t *testing.T) {
+	testhost.NeedLinux(t, "/proc")
+	// The command builds its own evenkeel, because the one under test may have the race detector.
+	scale := exec.Command("go", "run", "./test/bench/scale", "-baseline", buildRelease(t, previousRelease), "20000/1000")
+	scale.Dir = "../.."
+	out, err := scale.CombinedOutput()
+	if err != nil {
+		t.Fatalf("compare with commit %s: %v\n%s", previousRelease, err, out)
+	}
+	t.Logf("compared with commit %s:\n%s", previousRelease, out)
 }
 
 // buildRelease builds a commit from the Git history, and returns the path of the binary.
