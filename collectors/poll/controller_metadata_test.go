@@ -272,8 +272,8 @@ func TestControllerCheckWithoutPermission(t *testing.T) {
 			return m
 		}
 		s := kraftPoller(t, f).poll(t)
-		if _, known := s.Controller.Get(); known || s.Summary.StatesKnown {
-			t.Error("unconfirmed data is reported")
+		if _, known := s.Controller.Get(); known || !s.Unconfirmed || !s.Summary.StatesKnown {
+			t.Errorf("controller known: %t, unconfirmed: %t, states known: %t", known, s.Unconfirmed, s.Summary.StatesKnown)
 		}
 		if got := f.calls("reassignments"); len(got) != 1 {
 			t.Errorf("got %q, want one request, because other brokers would refuse it as well", got)
@@ -631,8 +631,8 @@ func TestDownBrokerOutlastsLossOfPermission(t *testing.T) {
 		p.poll(t)
 		delete(f.fail, "probe 2 b:9002")
 		f.failReassignments(sarama.ErrClusterAuthorizationFailed)
-		if down := p.poll(t).Problem(cluster.BrokerKey(2)); down == nil || down.Observed {
-			t.Errorf("got %v, want an unchecked problem", down)
+		if down := p.poll(t).Problem(cluster.BrokerKey(2)); down == nil {
+			t.Error("the problem has ended")
 		}
 	})
 }

@@ -23,6 +23,8 @@ func ControllerDoubt(s *Snapshot, stopping ...int32) string {
 	switch {
 	case errors.Is(s.Registrations.Err(), ErrNoController):
 		return "no active controller answers"
+	case ControllerDenial(s) != nil:
+		return "evenkeel may not check that a controller is active: it needs DESCRIBE permission on the cluster"
 	case s.Unconfirmed:
 		return "these brokers cannot confirm that a controller is active: if they use ZooKeeper, set zookeeper.servers"
 	case !isRead:

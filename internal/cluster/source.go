@@ -93,6 +93,20 @@ var ErrNoController = errors.New("no active controller answers, broker metadata 
 // ErrThrottled is the error of requests that were not sent because evenkeel has exceeded a quota of the broker.
 var ErrThrottled = errors.New("evenkeel has exceeded a quota")
 
+// ErrControllerDenied means that evenkeel's user may not ask whether a controller is active.
+var ErrControllerDenied = errors.New("no permission to check for an active controller")
+
+// ControllerDenial returns the fault with [ErrControllerDenied], or nil if the snapshot has none.
+func ControllerDenial(s *Snapshot) *Fault {
+	faults := s.Outcomes[SourceRegistry].Faults
+	for i := range faults {
+		if errors.Is(faults[i].Err, ErrControllerDenied) {
+			return &faults[i]
+		}
+	}
+	return nil
+}
+
 // ErrRefused is the error of a source that evenkeel's user has never been allowed to read. Many services refuse some
 // requests to everybody, so this does not count as a fault.
 var ErrRefused = errors.New("refused by the cluster")

@@ -3,9 +3,10 @@ package cluster_test
 import (
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
-	"github.com/google/go-cmp/cmp"
 )
 
 func TestUpgrade(t *testing.T) {

@@ -25,13 +25,12 @@ func TestRecoveryWithoutDescribe(t *testing.T) {
 	must(t, c.CreateTopic(ctx, "test", [][]int32{{0}}))
 	must(t, c.Allow(ctx, "tenant", sarama.AclResourceTopic, "*", sarama.AclOperationDescribe, sarama.AclOperationDescribeConfigs))
 	p := start(t, "--config.file="+tempFile(t, fmt.Sprintf(`
-alerts: {overrides: {EvenkeelCollectorFailing: {enabled: false}}}
 clusters:
   - name: c
     poll: {interval: %s, timeout: 10s}
     kafka: {brokers: [%s], sasl: {mechanism: PLAIN, username: tenant, password: right}}
 `, pollInterval, c.Listener("SECURE")[0])))
-	p.awaitSeverity("EvenkeelCollectorFailing", "info")
+	p.awaitOnlyInformation()
 
 	controller := c.Controllers()[0]
 	must(t, controller.Freeze())

@@ -72,8 +72,12 @@ func (r report) unresolved() []api.Problem {
 }
 
 func (t *truth) mustResolveWithoutDescribe(p api.Problem) bool {
-	isAboutDenial := strings.Contains(p.Detail, "not authorized") || p.Alert == "EvenkeelCollectorFailing"
-	if p.Seen && isAboutDenial || outlastsHealing(p) {
+	isAboutDenial := strings.Contains(p.Detail, "not authorized") || strings.HasPrefix(p.Action, "Grant") || p.Alert == "EvenkeelCollectorFailing"
+	needsElections := p.Alert == "EvenkeelDegraded" || p.Alert == imbalanced
+	if p.Seen && (isAboutDenial || needsElections) {
+		return false
+	}
+	if outlastsHealing(p) {
 		return false
 	}
 	// evenkeel uses the log directories that it has read for a while, unless it has lost all that it knew.
@@ -87,6 +91,9 @@ func (t *truth) observeDenials() {
 	for _, request := range t.DeniedRequests() {
 		t.failed[failedRequest{request: request}] = time.Now()
 	}
+	// Only ZooKeeper can confirm a controller without this permission, and elections depend on that.
+	hasZooKeeper := t.IsZooKeeperConfigured && !t.Controllers.Exists()
+	t.allow(t.Denied[simulation.Describe] && !hasZooKeeper && t.settings.mode == "auto", "EvenkeelDegraded")
 	for r := range t.Denied {
 		t.allow(true, "EvenkeelCollectorFailing")
 		if r.Kind == "config" && !isForeign(r) {

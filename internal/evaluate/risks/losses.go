@@ -135,7 +135,7 @@ func (a *assessment) findLosses(d domains, counts func(*cluster.Topic, *cluster.
 		if mayBeMoving && !a.accepted.Accepts(string(a.Kind), harm.Topic.Name) {
 			a.doubt(harm.Topic, reassignmentsUnknown)
 			// A denial may last forever, so another topic must not keep the finding then.
-			a.keepsFinding = a.keepsFinding || len(a.named) == 0 || !kafka.IsUnauthorized(a.snapshot.Registrations.Err())
+			a.keepsFinding = a.keepsFinding || len(a.named) == 0 || cluster.ControllerDenial(a.snapshot) == nil
 			continue
 		}
 		if all.add(harm.Topic, harm.Partition) && harm.IsOffline {
@@ -157,7 +157,7 @@ func (a *assessment) quorumLosses(d domains, minSize int) (losses []int) {
 	const reason = "the controller quorum could not be read"
 	switch err := s.Outcomes[cluster.SourceQuorum].Err; {
 	case err == nil, errors.Is(err, cluster.ErrRefused):
-	case kafka.IsUnauthorized(err), kafka.IsUnauthorized(s.Registrations.Err()):
+	case kafka.IsUnauthorized(err):
 		// A denial may last forever, so it keeps only a finding about the controllers, which names no topic.
 		a.Unknown = reason
 		a.keepsFinding = a.keepsFinding || len(a.named) == 0

@@ -8,11 +8,11 @@ topics:
   b.dlq: {partitions: [{replicas: [1, 2, 3]}]}
 groups: {billing: {members: [{subscribed: [a.dlq], assigned: {a.dlq: [0]}}], commits: {a.dlq: {0: 0}}}}
 polls: 30
-alerts: [EvenkeelCollectorFailing]
+alerts: []
 then:
   - topics: {b.dlq: {partitions: [{replicas: [1, 2, 3], end: 1}]}, new.dlq: {partitions: [{replicas: [1, 2, 3], end: 1}]}}
     polls: 30
     says: [b.dlq received, new.dlq received]
   - topics: {b.dlq: null, new.dlq: null}
     polls: 5
-    alerts: [EvenkeelCollectorFailing]
+    alerts: []

@@ -281,7 +281,7 @@ func seesBroker(d *detect.Detector, p *cluster.Problem) bool {
 	b := d.Snapshot.Broker(detect.BrokerID(p.Key.Subject))
 	switch {
 	case b == nil:
-		return d.SeesRemovals()
+		return d.Snapshot.Registrations.OK()
 	case !b.RegistryRead:
 		// A response does not show that the broker is registered, or that its partitions have recovered.
 		return b.Contact().Answered() && p.Alert == alert.BrokerUnreachable.Name && p.Size == 0

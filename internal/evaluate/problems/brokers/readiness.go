@@ -58,7 +58,7 @@ func seesReady(d *detect.Detector, p *cluster.Problem) bool {
 	id := detect.BrokerID(p.Key.Subject)
 	b := d.Snapshot.Broker(id)
 	if b == nil {
-		return d.SeesRemovals()
+		return d.Snapshot.Registrations.OK()
 	}
 	if b.IsDown() {
 		return true

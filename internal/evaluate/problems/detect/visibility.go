@@ -32,17 +32,8 @@ func ItsBroker(sees func(*Detector, *cluster.Broker) bool) func(*Detector, *clus
 		if b := d.Snapshot.Broker(BrokerID(p.Key.Subject)); b != nil {
 			return sees(d, b)
 		}
-		return d.SeesRemovals()
+		return d.Snapshot.Registrations.OK()
 	}
-}
-
-// SeesRemovals reports whether a broker that the snapshot lacks was removed.
-func (d *Detector) SeesRemovals() bool { return d.Snapshot.Registrations.OK() || d.IsRegistryDenied() }
-
-// IsRegistryDenied reports whether evenkeel's user may not confirm the brokers' metadata. A problem that can start
-// in this state must also be able to resolve in it.
-func (d *Detector) IsRegistryDenied() bool {
-	return kafka.IsUnauthorized(d.Snapshot.Registrations.Err())
 }
 
 // SeesAnyBroker reports whether at least one broker has responded in this poll.

@@ -129,10 +129,10 @@ func checkControllerEpoch(d *detect.Detector) {
 		Run(cluster.Tools(s).ZooKeeper("delete", "/controller")))
 }
 
-// seesController reports whether the controller could be checked. A permission error counts too, because some users
-// never get any other response.
+// seesController reports whether the controller could be checked. A denial counts too, because some users never get
+// any other response.
 func seesController(d *detect.Detector, _ *cluster.Problem) bool {
-	return d.Snapshot.Controller.OK() || d.IsRegistryDenied()
+	return d.Snapshot.Controller.OK() || cluster.ControllerDenial(d.Snapshot) != nil
 }
 
 // checkOutdatedMetadata reports a broker that is not receiving metadata updates from the controller.

@@ -43,5 +43,5 @@ func seesMigration(d *detect.Detector, _ *cluster.Problem) bool {
 	}
 	// The modes of the brokers expire, so an unreadable cluster can look as if no migration were running.
 	_, known := cluster.PhaseOfMigration(d.Snapshot)
-	return known && d.SeesRemovals()
+	return known && d.Snapshot.Registrations.OK()
 }

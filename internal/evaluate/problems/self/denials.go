@@ -33,7 +33,6 @@ type denial struct {
 var essentials = []essential{
 	{"topics", cluster.SourceOffsets, "lag", topicDenial},
 	{"consumer groups", cluster.SourceGroups, "lag", groupDenial},
-	{"leaders or ISRs", cluster.SourceRegistry, "isr", isrDenial},
 	{"min.insync.replicas settings", cluster.SourceConfigs, "configs", minISRDenial},
 }
 
@@ -85,7 +84,8 @@ func denialOf(d *detect.Detector, source cluster.Source) denial {
 			return e.denial(d)
 		}
 	}
-	return denial{}
+	// A state file of 0.9.0 may have a denial of the broker registrations.
+	return denial{isLifted: true}
 }
 
 func seesDenial(d *detect.Detector, p *cluster.Problem) bool {
@@ -136,11 +136,11 @@ func hasNoLeaderToAsk(d *detect.Detector, t cluster.Topic) bool {
 }
 
 // mayHideGroups reports whether an empty list of groups is due to ACLs. Without Describe on the cluster, which the disks
-// also need, brokers silently omit the groups that a user may not describe. In KRaft mode, isrDenial reports that ACL.
+// also need, brokers silently omit the groups that a user may not describe.
 func mayHideGroups(d *detect.Detector, groups *cluster.Groups) bool {
 	hasCommits := d.Metadata.Topic(cluster.OffsetsTopic) != nil
 	lacksDescribe := d.Snapshot.Mode == cluster.ModeZooKeeper && kafka.IsUnauthorized(d.Snapshot.Outcomes[cluster.SourceLogDirs].Err)
-	return groups.IsListEmpty && hasCommits && lacksDescribe && !d.IsRegistryDenied() && !detect.LacksGroups(d.Snapshot)
+	return groups.IsListEmpty && hasCommits && lacksDescribe && cluster.ControllerDenial(d.Snapshot) == nil && !detect.LacksGroups(d.Snapshot)
 }
 
 func groupDenial(d *detect.Detector) denial {
@@ -174,13 +174,6 @@ func groupDenial(d *detect.Detector) denial {
 	default:
 		return denial{missing: advice.ACL{Operation: "Describe", Resource: advice.AllGroups}, disables: groupAlerts}
 	}
-}
-
-func isrDenial(d *detect.Detector) denial {
-	if d.IsRegistryDenied() {
-		return denial{missing: advice.ACL{Operation: "Describe", Resource: advice.Cluster}, disables: partitionAlerts}
-	}
-	return denial{isLifted: d.Snapshot.Registrations.OK()}
 }
 
 func minISRDenial(d *detect.Detector) denial {

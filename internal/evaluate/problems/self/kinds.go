@@ -61,8 +61,8 @@ var Kinds = detect.Table{
 	},
 	{
 		Name:  "unconfirmed",
-		Check: checkUnconfirmed, Sees: detect.SeesMetadata,
-		Alerts:  detect.Alerts{alert.NoController, alert.Degraded},
+		Check: checkUnconfirmed, Sees: seesUnconfirmed,
+		Alerts:  detect.Alerts{alert.NoController, alert.Degraded, alert.CollectorFailing},
 		Forbids: detect.ForbidsNothing,
 	},
 	{

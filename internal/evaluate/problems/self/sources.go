@@ -18,7 +18,7 @@ import (
 // seesLocal reports whether checkLocal would notice a broker that evenkeel could not query. That takes the registry.
 func seesLocal(d *detect.Detector, _ *cluster.Problem) bool {
 	isUnchecked := func(b cluster.Broker) bool { return b.Contact().Status == cluster.BrokerUnknown }
-	return d.SeesRemovals() || !slices.ContainsFunc(d.Snapshot.Brokers, isUnchecked)
+	return d.Snapshot.Registrations.OK() || !slices.ContainsFunc(d.Snapshot.Brokers, isUnchecked)
 }
 
 // checkLocal reports servers that evenkeel could not query because of a failure on its own side. The servers may be
@@ -64,25 +64,6 @@ func checkPermissions(d *detect.Detector) {
 			Advice: advice.Do("grant", "Grant DESCRIBE on all topics to evenkeel's user."),
 		})
 	}
-}
-
-func checkUnconfirmed(d *detect.Detector) {
-	if !d.Snapshot.Unconfirmed {
-		return
-	}
-	p := cluster.Problem{
-		Severity: cluster.SeverityInfo, Visibility: true,
-		Text:    "evenkeel would not notice if this cluster lost its controller",
-		Reason:  "these brokers cannot confirm that a controller is active",
-		Effects: []cluster.Effect{{Text: "evenkeel cannot elect preferred leaders"}},
-		Advice:  advice.Do("set ZooKeeper servers", "If the cluster uses ZooKeeper, set zookeeper.servers in evenkeel's configuration."),
-	}
-	if d.Snapshot.ShouldElect {
-		p.Severity = cluster.SeverityWarning
-		p.Alert = alert.Degraded.Name
-		p.Text = "Automatic elections are on, but cannot work"
-	}
-	d.Add(p)
 }
 
 func checkSkippedGroups(d *detect.Detector) {
@@ -135,10 +116,15 @@ func checkSources(d *detect.Detector) {
 	}
 }
 
-// isOnlyDenied reports whether checkDenials says all there is to say about a failed source. A permission that was taken
-// away may also mean that the cluster has lost its ACLs, so that keeps its own alert.
+// isOnlyDenied reports whether checkDenials or checkUnconfirmed says all there is to say about a failed source.
 func isOnlyDenied(d *detect.Detector, source cluster.Source) bool {
-	return errors.Is(d.Snapshot.Outcomes[source].Err, cluster.ErrRefused) && isDenied(d, source)
+	err := d.Snapshot.Outcomes[source].Err
+	needsClusterDescribe := source == cluster.SourceQuorum || source == cluster.SourceLogDirs
+	if needsClusterDescribe && cluster.ControllerDenial(d.Snapshot) != nil {
+		return kafka.IsUnauthorized(err)
+	}
+	// A permission that was taken away may also mean that the cluster has lost its ACLs, so that keeps its own alert.
+	return errors.Is(err, cluster.ErrRefused) && isDenied(d, source)
 }
 
 // seesSource reports whether a source was read, or all brokers answer that they are not ready. checkReady in package
@@ -285,6 +271,9 @@ func addFaults(d *detect.Detector, source cluster.Source, faults []cluster.Fault
 	isDenied := len(faults) > 0 && isDenied(d, source)
 	for _, f := range faults {
 		if isDenied && kafka.IsUnauthorized(f.Err) {
+			continue
+		}
+		if errors.Is(f.Err, cluster.ErrControllerDenied) {
 			continue
 		}
 		key := cluster.ProblemKey{Kind: cluster.KindFault, Subject: string(source), Item: f.Target}
