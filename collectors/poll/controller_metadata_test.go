@@ -636,3 +636,21 @@ func TestDownBrokerOutlastsLossOfPermission(t *testing.T) {
 		}
 	})
 }
+
+// A controller that is cut off from ZooKeeper keeps answering after another broker has replaced it.
+func TestReplacedControllerStillAnswers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newModern()
+		p := kraftPoller(t, f)
+		p.poll(t)
+		old := lastController(p.poll(t))
+		f.namedController = new(1 - old)
+		if s := p.poll(t); cluster.ControllerDoubt(s) == "" {
+			t.Error("the former controller is confirmed")
+		}
+		s := p.poll(t)
+		if c, _ := s.Controller.Get(); c.ID != 1-old || cluster.ControllerDoubt(s) != "" {
+			t.Errorf("got controller %d, and the doubt %q", c.ID, cluster.ControllerDoubt(s))
+		}
+	})
+}

@@ -305,6 +305,7 @@ func (o *options) addCommonFlags(app *kingpin.Application) {
 	clusterFlag("kafka.brokers", "kafka.brokers", "HOST:PORT,...", "Bootstrap brokers. Optional if the cluster uses ZooKeeper.")
 	clusterFlag("command-config", "kafka.command_config", "FILE", "The client.properties file used by Kafka's tools, with TLS and authentication settings.")
 	clusterFlag("zookeeper.servers", "zookeeper.servers", "HOST:PORT,...[/chroot]", "ZooKeeper servers.")
+	add("kafka.hide-zookeeper-note", "kafka.hide_zookeeper_note", "Do not show the note that ZooKeeper is not monitored without --zookeeper.servers.", boolFlag)
 	clusterFlag("cluster.name", "name", config.DefaultClusterName, "Value of the kafka_cluster label.")
 	clusterFlag("poll.interval", "poll.interval", config.DefaultPollInterval.String(), "Interval between the starts of consecutive polls.")
 	clusterFlag("poll.timeout", "poll.timeout", config.DefaultPollTimeout.String(), "Poll timeout. Must not exceed the poll interval.")

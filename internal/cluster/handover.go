@@ -21,6 +21,8 @@ func ControllerDoubt(s *Snapshot, stopping ...int32) string {
 	controller, isRead := s.Controller.Get()
 	objection := handoverObjection(s, stopping)
 	switch {
+	case s.ZooKeeperCheck != nil && s.ZooKeeperCheck.IsLost:
+		return zooKeeperDoubt(s.ZooKeeperCheck)
 	case errors.Is(s.Registrations.Err(), ErrNoController):
 		return "no active controller answers"
 	case ControllerDenial(s) != nil:
@@ -31,6 +33,8 @@ func ControllerDoubt(s *Snapshot, stopping ...int32) string {
 		return "evenkeel could not confirm that a controller is active"
 	case !controller.Exists:
 		return "no controller is active"
+	case zooKeeperDoubt(s.ZooKeeperCheck) != "":
+		return zooKeeperDoubt(s.ZooKeeperCheck)
 	case objection != "":
 		return objection
 	case s.MetadataDoubt() != "":

@@ -26,18 +26,19 @@ const (
 
 // The keys of the problems that a cluster can have only once.
 var (
-	KeyEnsemble     = ProblemKey{Kind: "ensemble"}
-	KeyUnreachable  = ProblemKey{Kind: "unreachable"}
-	KeyController   = ProblemKey{Kind: "controller"}
-	KeyStaleEpoch   = ProblemKey{Kind: "controller epoch"}
-	KeyOutdated     = ProblemKey{Kind: "outdated metadata"}
-	KeyVoters       = ProblemKey{Kind: "voters"}
-	KeyBrokersDown  = ProblemKey{Kind: "brokers down"}
-	KeyOffline      = ProblemKey{Kind: "offline"}
-	KeyReplicasLag  = ProblemKey{Kind: "lagging replicas"}
-	KeyMinISR       = ProblemKey{Kind: "min ISR"}
-	KeyImbalance    = ProblemKey{Kind: "imbalance"}
-	KeyLostMetadata = ProblemKey{Kind: "lost metadata"}
+	KeyEnsemble        = ProblemKey{Kind: "ensemble"}
+	KeyZooKeeperAccess = ProblemKey{Kind: "ZooKeeper access"}
+	KeyUnreachable     = ProblemKey{Kind: "unreachable"}
+	KeyController      = ProblemKey{Kind: "controller"}
+	KeyStaleEpoch      = ProblemKey{Kind: "controller epoch"}
+	KeyOutdated        = ProblemKey{Kind: "outdated metadata"}
+	KeyVoters          = ProblemKey{Kind: "voters"}
+	KeyBrokersDown     = ProblemKey{Kind: "brokers down"}
+	KeyOffline         = ProblemKey{Kind: "offline"}
+	KeyReplicasLag     = ProblemKey{Kind: "lagging replicas"}
+	KeyMinISR          = ProblemKey{Kind: "min ISR"}
+	KeyImbalance       = ProblemKey{Kind: "imbalance"}
+	KeyLostMetadata    = ProblemKey{Kind: "lost metadata"}
 )
 
 // The kinds of problems whose subject is the ID of a broker.

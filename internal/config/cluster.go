@@ -73,8 +73,10 @@ type Kafka struct {
 	LogDirCapacity Bytes `yaml:"log_dir_capacity"`
 	// SkipLogDirs turns off the requests for disk usage.
 	SkipLogDirs bool `yaml:"skip_log_dirs" digest:"omitzero"`
-	TLS         TLS  `yaml:"tls"`
-	SASL        SASL `yaml:"sasl"`
+	// HideZooKeeperNote turns off the note that zookeeper.servers is not set.
+	HideZooKeeperNote bool `yaml:"hide_zookeeper_note" digest:"omitzero"`
+	TLS               TLS  `yaml:"tls"`
+	SASL              SASL `yaml:"sasl"`
 }
 
 // Bytes is a number of bytes, written with a unit.

@@ -47,6 +47,8 @@ type brokerKey struct {
 type brokerState struct {
 	probeConn   *persistentConn
 	requestConn *persistentConn
+	// zooKeeperConn is only used without zookeeper.servers; see [Client.ReadZooKeeper].
+	zooKeeperConn *persistentConn
 	// singleConn is opened for each call, and closed after it.
 	singleConn *persistentConn
 	identity   atomic.Pointer[Identity]
@@ -91,6 +93,7 @@ func (c *Client) Retain(nodes []Node) {
 			delete(c.brokers, key)
 			t.probeConn.close()
 			t.requestConn.close()
+			t.zooKeeperConn.close()
 			if open := t.openLogDirs.Load(); open != nil {
 				open.cancel()
 			}
@@ -115,6 +118,7 @@ func (c *Client) broker(n Node) *brokerState {
 		// A login that this connection cannot make must not stop the calls on those that are logged in.
 		b.singleConn = c.newConn(key, throttle, new(retry.Backoff), func(Identity) {})
 		b.singleConn.closed.Store(true)
+		b.zooKeeperConn = c.newConn(key, throttle, new(retry.Backoff), func(Identity) {})
 		b.logDirsConn = c.newConn(key, throttle, new(retry.Backoff), func(Identity) {})
 		b.logDirsConn.closed.Store(true)
 		if c.opts.Lost != nil {

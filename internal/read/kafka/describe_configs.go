@@ -25,7 +25,7 @@ func (c *Client) TopicConfigs(ctx context.Context, n Node, topics []string, sett
 	if len(topics) == 0 {
 		return nil, nil, nil
 	}
-	values, errs, err := c.describeConfigs(ctx, n, kmsg.ConfigResourceTypeTopic, topics, settings)
+	values, errs, err := describeConfigs(ctx, c.to(n, describeConfigsVersions), kmsg.ConfigResourceTypeTopic, topics, settings)
 	for topic, err := range errs {
 		errs[topic] = fmt.Errorf("%s: topic %s: %w", n, topic, err)
 	}
@@ -43,7 +43,7 @@ func (c *Client) describeBrokerConfigs(ctx context.Context, n Node, settings []s
 		return nil, fmt.Errorf("%s: %w", n, sarama.ErrClusterAuthorizationFailed)
 	}
 	id := strconv.Itoa(int(n.ID))
-	values, errs, err := c.describeConfigs(ctx, n, kmsg.ConfigResourceTypeBroker, []string{id}, settings)
+	values, errs, err := describeConfigs(ctx, c.to(n, describeConfigsVersions), kmsg.ConfigResourceTypeBroker, []string{id}, settings)
 	if err != nil {
 		return nil, err
 	}
@@ -53,11 +53,13 @@ func (c *Client) describeBrokerConfigs(ctx context.Context, n Node, settings []s
 	return values[id], nil
 }
 
+var describeConfigsVersions = versionRange{newest: 4}
+
 // describeConfigs requests settings of several resources. Each resource is in one of the two
 // results.
-func (c *Client) describeConfigs(
+func describeConfigs(
 	ctx context.Context,
-	n Node,
+	to *requestor,
 	kind kmsg.ConfigResourceType,
 	names, settings []string,
 ) (map[string]map[string]string, map[string]error, error) {
@@ -66,7 +68,6 @@ func (c *Client) describeConfigs(
 		resource := kmsg.DescribeConfigsRequestResource{ResourceType: kind, ResourceName: name, ConfigNames: settings}
 		request.Resources = append(request.Resources, resource)
 	}
-	to := c.to(n, versionRange{newest: 4})
 	response, err := request.RequestWith(ctx, to)
 	if err != nil {
 		return nil, nil, err

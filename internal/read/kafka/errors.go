@@ -100,9 +100,9 @@ func describeError(ctx context.Context, doing string, started time.Time, err err
 // closedByPeer reports whether the connection was closed by the other side, maybe before the call.
 func closedByPeer(err error) bool { return security.IsClosed(err) || errors.Is(err, net.ErrClosed) }
 
-// gotResponse reports whether the connection is still usable: the broker responded, maybe
+// GotResponse reports whether the connection is still usable: the broker responded, maybe
 // with an error code, or nothing was sent.
-func gotResponse(err error) bool {
+func GotResponse(err error) bool {
 	return err == nil || errors.As(err, new(sarama.KError)) || errors.Is(err, ErrUnsupported) || isThrottled(err)
 }
 

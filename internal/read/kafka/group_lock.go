@@ -260,7 +260,7 @@ func (l *GroupLock) Holds(ctx context.Context) error {
 		return cluster.ErrNotHeld
 	}
 	err := l.heartbeat(ctx)
-	if err != nil && gotResponse(err) {
+	if err != nil && GotResponse(err) {
 		return fmt.Errorf("%w: %w", cluster.ErrNotHeld, err)
 	}
 	return err
@@ -364,7 +364,7 @@ func versionAt(now time.Time) int32 {
 // CheckAccess returns an error if this user may not join the group; see [IsUnauthorized]. It does
 // not join it.
 func (l *GroupLock) CheckAccess(ctx context.Context) error {
-	if err := l.heartbeat(ctx); IsUnauthorized(err) || !gotResponse(err) {
+	if err := l.heartbeat(ctx); IsUnauthorized(err) || !GotResponse(err) {
 		return err
 	}
 	return nil // not being a member is no error

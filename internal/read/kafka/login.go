@@ -157,7 +157,7 @@ func (c *Client) recordLogin(backoff *retry.Backoff, err error) {
 	defer c.mu.Unlock()
 	now := c.now()
 	switch {
-	case !isLoginError(err) && gotResponse(err):
+	case !isLoginError(err) && GotResponse(err):
 		*backoff = retry.Backoff{}
 	case isLoginError(err) && backoff.Check(now) == nil:
 		delay := rejectedDelay

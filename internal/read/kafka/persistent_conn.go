@@ -76,14 +76,19 @@ func callWithDeadline[T any](ctx context.Context, p *persistentConn, api string,
 	}
 }
 
+// maxRetryDelay is how soon a call fails if its connection was closed before the request arrived. A request that fails
+// later may still be blocking one of the broker's threads.
+const maxRetryDelay = 10 * time.Second
+
 // callWithRetry calls do, and repeats it if an existing connection was closed. Brokers
 // close idle connections, so this is not an error.
 func callWithRetry[T any](ctx context.Context, p *persistentConn, api string, do func(*brokerConn) (T, error)) (T, error) {
 	p.stopIdleWatch()
 	p.dropWrongConn()
 	kept := p.conn != nil
+	started := time.Now()
 	value, err := callOnce(ctx, p, api, do)
-	if kept && closedByPeer(err) && ctx.Err() == nil {
+	if kept && closedByPeer(err) && ctx.Err() == nil && time.Since(started) < maxRetryDelay {
 		value, err = callOnce(ctx, p, api, do)
 	}
 	return value, err
@@ -113,7 +118,7 @@ func callOnce[T any](ctx context.Context, p *persistentConn, api string, do func
 	if !errors.Is(err, ErrUnsupported) { // then nothing was sent
 		p.cfg.Observe(api, err)
 	}
-	if cut || !gotResponse(err) || isLoginError(err) {
+	if cut || !GotResponse(err) || isLoginError(err) {
 		p.dropConn()
 	}
 	return value, err

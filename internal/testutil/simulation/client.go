@@ -118,6 +118,8 @@ type client struct {
 	// states contains the next value of States for each watched partition.
 	states   map[*Partition][]cluster.LeaderAndISR
 	signaled time.Time
+	// blockedThreads counts the requests that are waiting for ZooKeeper.
+	blockedThreads int
 }
 
 // Connector returns how a reader gets its clients. OnRequest is called at the start of each request of a poll, with

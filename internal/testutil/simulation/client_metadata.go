@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -157,7 +158,8 @@ func (c *Cluster) reachController(b *Broker) error {
 		return ErrHangs
 	case isOtherBroker:
 		return kafka.ErrNotController
-	case !c.HasQuorum():
+	case c.Controllers.Exists() && !c.HasQuorum():
+		// A controller that has lost ZooKeeper keeps answering from memory instead.
 		return ErrHangs
 	default:
 		return nil
@@ -215,6 +217,9 @@ func (c *client) BrokerConfigs(ctx context.Context, n kafka.Node, _ ...string) (
 			"process.roles":                    "broker",
 			"transaction.max.timeout.ms":       "900000",
 		}
+		if b.UsesZooKeeper() {
+			settings["zookeeper.connect"] = strings.Join(ZooKeeperServers, ",")
+		}
 		if c.ReportsLagTime {
 			settings["replica.lag.time.max.ms"] = fmt.Sprint(max(c.ReplicaLagTime, 30*time.Second).Milliseconds())
 		}
@@ -234,6 +239,7 @@ func (c *client) TopicConfigs(
 	refused := map[string]error{}
 	settings, err := request(ctx, c, n, DescribeConfigs, func(b *Broker) (map[string]map[string]string, error) {
 		if c.lacksZooKeeper(b) {
+			c.blockThread()
 			return nil, ErrHangs
 		}
 		all := c.topicSettings(topics)

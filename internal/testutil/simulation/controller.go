@@ -31,6 +31,7 @@ func (c *Cluster) control() {
 	c.Controllers.electLeader()
 	c.updateLastCopy()
 	c.endIsolations()
+	c.freeThreads()
 	if !c.HasQuorum() {
 		return
 	}

@@ -46,6 +46,12 @@ var Kinds = detect.Table{
 		Forbids: &detect.Prohibition{IfRecurring: detect.ForbidsHandover, OnlyIfCritical: true},
 	},
 	{
+		Name: cluster.KeyZooKeeperAccess.Kind, Subject: cluster.SubjectQuorum, Rank: detect.RankQuorumLost,
+		Check: checkZooKeeperAccess, Sees: seesZooKeeperAccess,
+		Alerts:  detect.Alerts{alert.ZooKeeperQuorumLost, alert.StatusUnknown},
+		Forbids: &detect.Prohibition{IfRecurring: detect.ForbidsHandover},
+	},
+	{
 		Name: "ensemble leaders", Subject: cluster.SubjectQuorum, Rank: detect.RankEnsemble,
 		Check: checkLeaders, Sees: seesServers,
 		Alerts:  detect.Alerts{alert.ZooKeeperMultipleLeaders},

@@ -60,6 +60,11 @@ var Kinds = detect.Table{
 		Forbids:     detect.ForbidsNothing,
 	},
 	{
+		Name:  "unmonitored ZooKeeper",
+		Check: checkUnmonitoredZooKeeper, Sees: detect.SeesMetadata,
+		Forbids: detect.ForbidsNothing,
+	},
+	{
 		Name:  "unconfirmed",
 		Check: checkUnconfirmed, Sees: seesUnconfirmed,
 		Alerts:  detect.Alerts{alert.NoController, alert.Degraded, alert.CollectorFailing},
@@ -103,7 +108,8 @@ func needsQuorum(_ *detect.Detector, p, cause *detect.Finding) bool {
 	if cause.Key == cluster.KeyController {
 		return source == cluster.SourceRegistry || source == cluster.SourcePartitions || source == cluster.SourceQuorum
 	}
-	return cause.Key == cluster.KeyEnsemble && source == cluster.SourceRegistry
+	isZooKeeper := cause.Key == cluster.KeyEnsemble || cause.Key == cluster.KeyZooKeeperAccess
+	return isZooKeeper && source == cluster.SourceRegistry
 }
 
 // isCritical reports whether the cause is critical by default. Effects that were kept from an earlier poll do not
