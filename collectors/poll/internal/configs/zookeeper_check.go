@@ -103,6 +103,9 @@ func (z *zooKeeperCheck) choose(r *round.Round, nodes []kafka.Node) (n kafka.Nod
 		// The only broker gets a second request once the answer to the first can no longer arrive.
 		return nodes[0], !z.request(nodes[0]).isOpen()
 	}
+	if others := slices.DeleteFunc(slices.Clone(free), z.isAvoided); len(others) > 0 {
+		free = others
+	}
 	for _, n := range free {
 		if z.witness != nil && n.ID == *z.witness {
 			return n, true
@@ -185,6 +188,8 @@ func (p *Reader) addZooKeeperCheck(r *round.Round, controller *int32, err error)
 	known, _ := r.Controller.Get()
 	if controller != nil && known.Named && *controller != known.ID && !r.Migration().IsRunning {
 		c.OtherController = controller
+		z.avoid(known.ID)
+		// The witness may be the one that is out of date.
 		z.witness = nil
 	}
 }

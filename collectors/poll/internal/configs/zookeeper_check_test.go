@@ -3,6 +3,7 @@ package configs
 import (
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/evenkeel/evenkeel/collectors/poll/internal/round"
@@ -52,4 +53,28 @@ func TestIsManaged(t *testing.T) {
 			t.Errorf("%s: got %t", address, got)
 		}
 	}
+}
+
+// Otherwise each answer of another broker would allow a further request to one that is cut off from ZooKeeper.
+func TestBrokerThatHasNotAnsweredIsAvoided(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		nodes := []kafka.Node{{ID: 0}, {ID: 1}}
+		r := &round.Round{Snapshot: &cluster.Snapshot{}, Config: &config.Cluster{}, Kafka: zooKeeperBrokers{}}
+		z := zooKeeperCheck{witness: &nodes[0].ID}
+		z.unanswered = []*zooKeeperRequest{{broker: 0}, {broker: 1}}
+		z.answered(1, time.Now())
+		if n, _ := z.choose(r, nodes); n.ID != 1 || !z.mayBlock(r, nodes[0]) || z.mayBlock(r, nodes[1]) {
+			t.Errorf("broker %d is chosen, and %v are avoided", n.ID, z.avoided)
+		}
+		time.Sleep(avoidTime)
+		if z.mayBlock(r, nodes[0]) {
+			t.Error("the broker is avoided for ever")
+		}
+	})
+}
+
+type zooKeeperBrokers struct{ round.Kafka }
+
+func (zooKeeperBrokers) Identity(kafka.Node) kafka.Identity {
+	return kafka.Identity{Mode: cluster.ModeZooKeeper}
 }

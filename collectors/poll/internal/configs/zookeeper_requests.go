@@ -3,6 +3,7 @@ package configs
 import (
 	"context"
 	"hash/maphash"
+	"maps"
 	"slices"
 	"time"
 
@@ -20,6 +21,9 @@ const (
 	maxRequestWait = 24 * time.Hour
 	// A request that fails within rejectionTime was rejected, and is not waiting for ZooKeeper.
 	rejectionTime = time.Second
+	// avoidTime is how long a broker gets no request if it alone may be cut off from ZooKeeper. Its session expires
+	// meanwhile, and it leaves the cluster.
+	avoidTime = 45 * time.Second
 )
 
 // zooKeeperRequests are the unanswered requests that make a broker read ZooKeeper. Each one may block a thread until
@@ -30,6 +34,8 @@ type zooKeeperRequests struct {
 	lastAnswered time.Time
 	// seen has the fingerprints of the metadata since the first of the unanswered requests.
 	seen []uint64
+	// avoided contains until when a broker may still be waiting, although another one has answered.
+	avoided map[int32]time.Time
 }
 
 type zooKeeperRequest struct {
@@ -72,7 +78,7 @@ func (z *zooKeeperRequests) collect() {
 		q.close()
 		switch {
 		case q.err == nil:
-			z.answered(q.sent)
+			z.answered(q.broker, q.sent)
 			return
 		case q.ended.Sub(q.sent) < rejectionTime, kafka.GotResponse(q.err):
 			z.unanswered = slices.DeleteFunc(z.unanswered, func(other *zooKeeperRequest) bool { return other == q })
@@ -88,11 +94,25 @@ func (q *zooKeeperRequest) close() {
 	}
 }
 
-// answered records that ZooKeeper works, so that no thread is waiting for it.
-func (z *zooKeeperRequests) answered(sent time.Time) {
+// answered records that ZooKeeper works, so that only a broker that is cut off from it can still be waiting.
+func (z *zooKeeperRequests) answered(broker int32, sent time.Time) {
+	for _, q := range z.unanswered {
+		z.avoid(q.broker)
+	}
+	delete(z.avoided, broker)
 	z.forget()
 	z.lastAnswered = sent
 }
+
+func (z *zooKeeperRequests) avoid(broker int32) {
+	if z.avoided == nil {
+		z.avoided = map[int32]time.Time{}
+	}
+	maps.DeleteFunc(z.avoided, func(_ int32, until time.Time) bool { return time.Now().After(until) })
+	z.avoided[broker] = time.Now().Add(avoidTime)
+}
+
+func (z *zooKeeperRequests) isAvoided(n kafka.Node) bool { return time.Now().Before(z.avoided[n.ID]) }
 
 func (z *zooKeeperRequests) forget() {
 	for _, q := range z.unanswered {
@@ -139,7 +159,10 @@ func readsZooKeeper(r *round.Round, n kafka.Node) bool {
 
 // mayBlock reports whether a request for topic configs may have to wait for ZooKeeper, and must not be sent.
 func (z *zooKeeperRequests) mayBlock(r *round.Round, n kafka.Node) bool {
-	return r.ZooKeeperUnread || readsZooKeeper(r, n) && len(z.unanswered) > 0
+	if !readsZooKeeper(r, n) {
+		return false
+	}
+	return len(z.unanswered) > 0 || z.isAvoided(n)
 }
 
 // topicConfigs requests topic configs within the poll, and counts the request if it may still be blocking a thread.
@@ -156,7 +179,7 @@ func (z *zooKeeperRequests) topicConfigs(
 	switch {
 	case !readsZooKeeper(r, n):
 	case len(values) > 0:
-		z.answered(sent)
+		z.answered(n.ID, sent)
 	case round.IsTimeout(err), !kafka.GotResponse(err) && time.Since(sent) >= rejectionTime:
 		z.unanswered = append(z.unanswered, &zooKeeperRequest{broker: n.ID, sent: sent})
 	}

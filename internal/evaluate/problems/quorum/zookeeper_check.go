@@ -42,6 +42,8 @@ func checkZooKeeperAccess(d *detect.Detector) {
 		p.Text = "evenkeel cannot confirm that the brokers can reach ZooKeeper"
 		p.Reason = "a request that reads from ZooKeeper is unanswered, although the broker answers other requests"
 		p.Effects = []cluster.Effect{{Text: "leaders and ISRs may be out of date"}}
+		p.Advice.Add(advice.Warn("repeat no command", "Do not run this command in a loop. Without --zookeeper.servers or a running instance, "+
+			"each run blocks one of a broker's request threads until ZooKeeper returns."))
 		d.Add(p)
 	}
 }
