@@ -304,6 +304,7 @@ func (o *options) addCommonFlags(app *kingpin.Application) {
 	clusterFlag := func(name, key, placeholder, help string) { add(name, key, help, textFlag).PlaceHolder(placeholder) }
 	clusterFlag("kafka.brokers", "kafka.brokers", "HOST:PORT,...", "Bootstrap brokers. Optional if the cluster uses ZooKeeper.")
 	clusterFlag("command-config", "kafka.command_config", "FILE", "The client.properties file used by Kafka's tools, with TLS and authentication settings.")
+	clusterFlag("kafka.min-insync-replicas", "kafka.min_insync_replicas", "N", "The brokers' min.insync.replicas, for topics where evenkeel cannot read it.")
 	clusterFlag("zookeeper.servers", "zookeeper.servers", "HOST:PORT,...[/chroot]", "ZooKeeper servers.")
 	add("kafka.hide-zookeeper-note", "kafka.hide_zookeeper_note", "Do not show the note that ZooKeeper is not monitored without --zookeeper.servers.", boolFlag)
 	clusterFlag("cluster.name", "name", config.DefaultClusterName, "Value of the kafka_cluster label.")

@@ -210,6 +210,8 @@ func (s *Snapshot) doubts(topics []Topic) doubts {
 				d.add(p.Replicas, "the state of partition "+PartitionName{t.Name, p.ID}.String()+" in ZooKeeper is unreadable")
 			case t.SettingsUnreadable && t.MinISR == 0:
 				d.add(p.Replicas, "the configs of topic "+t.Name+" are unreadable")
+			case t.IsMinISRAssumed:
+				d.add(p.Replicas, "topic "+t.Name+" may override the assumed min.insync.replicas: grant evenkeel DESCRIBE_CONFIGS on it")
 			}
 		}
 	}

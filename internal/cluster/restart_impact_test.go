@@ -344,3 +344,14 @@ func TestRestartOfVoterDuringMaintenance(t *testing.T) {
 		clustertest.Equal(t, name, verdictOf(s.RestartImpact(8)), c.want)
 	}
 }
+
+// A topic can override the brokers' min.insync.replicas, so a declared value approves nothing.
+func TestRestartWithAssumedMinISR(t *testing.T) {
+	for _, isAssumed := range []bool{false, true} {
+		topic := clustertest.Topic("t", clustertest.Part(0, []int32{0, 1}, 0, []int32{0, 1}))
+		topic.MinISR = 1
+		topic.IsMinISRAssumed = isAssumed
+		s := clustertest.NewSnapshot(0, clustertest.Metadata(topic), clustertest.Alive(0), clustertest.Alive(1))
+		clustertest.Equal(t, "unknown", s.RestartImpact(1).Unknown != "", isAssumed)
+	}
+}

@@ -19,6 +19,8 @@ type Topic struct {
 	CreatedAt time.Time
 	// MinISR is min.insync.replicas, or 0 if that is unknown.
 	MinISR int
+	// IsMinISRAssumed is true if MinISR is kafka.min_insync_replicas, because evenkeel may not read the topic's configs.
+	IsMinISRAssumed bool
 	// MinISRByBroker is nil unless the topic inherits MinISR from brokers that disagree. MinISR is then the highest value.
 	MinISRByBroker map[int32]int
 	// LastMinISR is the last known value, if MinISR is unknown and a partition is still below that value.

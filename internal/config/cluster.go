@@ -66,8 +66,8 @@ type Kafka struct {
 	Listener string   `yaml:"listener"`             // "": the one that the bootstrap brokers advertise
 	// CommandConfig is a client.properties of Kafka's tools. Its settings are in the other fields.
 	CommandConfig string `yaml:"command_config"`
-	// MinInsyncReplicas is the brokers' min.insync.replicas, for brokers that do not report it;
-	// 0 if unknown.
+	// MinInsyncReplicas is the brokers' min.insync.replicas, for brokers that do not report it, and for topics whose
+	// configs evenkeel may not read; 0 if unknown.
 	MinInsyncReplicas int `yaml:"min_insync_replicas" min:"1"`
 	// LogDirCapacity is the size of each log directory's disk, for brokers that do not report it; 0 if unknown.
 	LogDirCapacity Bytes `yaml:"log_dir_capacity"`

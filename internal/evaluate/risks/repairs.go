@@ -89,8 +89,10 @@ func (r *lossRepair) addTopic(e exposure, fix placement) {
 		}
 	}
 	switch {
-	case getsSecondReplica && t.MinISR != 1:
+	case getsSecondReplica && (t.MinISR != 1 || t.IsMinISRAssumed):
 		r.keepWriting(t, minISR)
+	case minISR < t.MinISR && t.IsMinISRAssumed:
+		r.before.Add(advice.Do("check min ISR", "Check that min.insync.replicas is at most %d for topic %s.", minISR, t.Name))
 	case minISR < t.MinISR:
 		r.before.Add(cluster.Tools(r.snapshot).LowerMinISR(t.Name, minISR))
 	}
@@ -112,7 +114,7 @@ func (r *lossRepair) writesToOneReplica(t *cluster.Topic, p *cluster.Partition) 
 // which a reassignment raises at once.
 func (r *lossRepair) keepWriting(t *cluster.Topic, finalMinISR int) {
 	const outage = "Otherwise, reads and acks=all writes will be blocked during the reassignment."
-	if t.MinISR == 0 {
+	if t.MinISR == 0 || t.IsMinISRAssumed {
 		r.before.Add(advice.Do("check min ISR", "Check that min.insync.replicas is 1 for topic %s. %s", t.Name, outage))
 		return
 	}

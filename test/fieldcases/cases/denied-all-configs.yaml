@@ -6,7 +6,8 @@ polls: 6
 every: 15s
 status: warning
 alerts: [EvenkeelCollectorFailing]
-says: [KafkaUnderMinISR.*cannot fire]
+says: [KafkaUnderMinISR.*cannot fire, Grant DescribeConfigs, set kafka.min_insync_replicas]
+never_says: [disable]
 then:
   - brokers: {1: {}}
     polls: 24

@@ -24,6 +24,8 @@ type Impact struct {
 	// announcedOffline and announcedUnderMinISR count the partitions that do not alert; see isAcceptedMaintenance.
 	announcedOffline     int
 	announcedUnderMinISR int
+	// assumedMinISR is the minimum ISR that was only assumed for some of UnderMinISR, or 0.
+	assumedMinISR int
 	// Unreplicated counts the offline partitions that have no other replica.
 	Unreplicated int
 	// stale contains the running brokers whose replicas of offline partitions may lack messages.
@@ -45,6 +47,11 @@ func (i *Impact) effects() (all []cluster.Effect) {
 	add(partitions, i.Unreachable, "%s no reachable leader", cluster.Partitions(i.Unreachable.Count, "has", "have"))
 	add(cluster.AffectedGroups, i.Groups, "%s for these partitions", cluster.Plural(i.Groups.Count, "consumer group is waiting", "consumer groups are waiting"))
 	add(partitions, i.UnderReplicated, "%s under-replicated", cluster.Partitions(i.UnderReplicated.Count, "is", "are"))
+	if i.assumedMinISR > 0 {
+		all = append(all, cluster.Effect{
+			Text: "this assumes min.insync.replicas=" + cluster.Count(i.assumedMinISR) + " for topics whose configs evenkeel may not read",
+		})
+	}
 	if i.accepted > 0 {
 		all = append(all, cluster.Effect{
 			Text: "risks.accept suppresses alerts for " + cluster.Plural(i.accepted, "offline partition", "offline partitions") + " until KafkaBrokerDown fires",
@@ -54,6 +61,13 @@ func (i *Impact) effects() (all []cluster.Effect) {
 		all = append(all, cluster.Effect{Text: "risks.accept suppresses alerts for " + cluster.Partitions(n, "", "") + " during the maintenance"})
 	}
 	return all
+}
+
+func (i *Impact) addUnderMinISR(t *cluster.Topic, name cluster.PartitionName) {
+	i.UnderMinISR.AddPartition(name)
+	if t.IsMinISRAssumed {
+		i.assumedMinISR = t.MinISR
+	}
 }
 
 // HasOffline reports whether partitions have no leader.
@@ -194,7 +208,7 @@ func (i *Impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	missing := p.MissingReplicas()
 	// Writes to such a partition fail even if all of its replicas return.
 	if HasTooFewReplicas(t, p) {
-		i.Of(cluster.KeyMinISR).UnderMinISR.AddPartition(name)
+		i.Of(cluster.KeyMinISR).addUnderMinISR(t, name)
 		i.shareOf(cluster.KeyMinISR, share{alert.UnderMinISR, TopicCulprit(t.Name)}).AddPartition(name)
 		// Other topics can work like this for years, with acks=1.
 		if t.Name == cluster.OffsetsTopic {
@@ -216,7 +230,7 @@ func (i *Impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	}
 	for _, cause := range causes {
 		if health == cluster.PartitionUnderMinISR {
-			i.Of(cause).UnderMinISR.AddPartition(name)
+			i.Of(cause).addUnderMinISR(t, name)
 			if i.isAcceptedMaintenance(t, p) {
 				i.Of(cause).announcedUnderMinISR++
 			}

@@ -270,6 +270,9 @@ func explainReassignment(d *detect.Detector, problem *detect.Finding, hasOtherCa
 			first = advice.Start("start target", "Start broker %d, which the reassignment is waiting for.", p.Adding[i])
 		}
 		tools := cluster.Tools(d.Snapshot)
+		if t.IsMinISRAssumed {
+			first.Add(checkAssumedMinISR(t))
+		}
 		problem.Advice.Add(first, advice.Do("only if urgent", "Follow the remaining steps only if you need to unblock clients before the reassignment finishes."),
 			advice.KeepSteps, tools.LowerMinISR(t.Name, len(p.ISR)), tools.RestoreMinISR(t.Name, t.MinISR))
 		return

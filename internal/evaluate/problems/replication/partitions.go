@@ -68,8 +68,17 @@ func checkMinISR(d *detect.Detector) {
 				cluster.Plural(first.MinISR-brokers, "broker", "brokers"), first.Name)),
 		)
 	}
+	if first.IsMinISRAssumed {
+		p.Advice = advice.Join(checkAssumedMinISR(first), p.Advice)
+	}
 	if len(fewest) > 1 {
 		p.Text = cluster.Count(len(fewest)) + " topics have fewer replicas than min.insync.replicas"
 	}
 	d.AddWithImpact(p)
+}
+
+// checkAssumedMinISR precedes the steps that change min.insync.replicas, because the topic may have another value.
+func checkAssumedMinISR(t *cluster.Topic) advice.Advice {
+	return advice.Do("check min ISR", "Check that min.insync.replicas is %d for topic %s, as evenkeel assumes. If not, skip the remaining steps, "+
+		"and grant DescribeConfigs on the topic to evenkeel's user.", t.MinISR, t.Name)
 }

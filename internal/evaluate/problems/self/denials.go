@@ -2,6 +2,7 @@ package self
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -19,6 +20,8 @@ type essential struct {
 	collector string
 	// denial returns what a poll shows about the permission.
 	denial func(d *detect.Detector) denial
+	// optOut says how to do without this data, and keep the alert for all other data.
+	optOut advice.Advice
 }
 
 // denial is the zero value if a poll does not show whether evenkeel may read some data.
@@ -31,10 +34,18 @@ type denial struct {
 }
 
 var essentials = []essential{
-	{"topics", cluster.SourceOffsets, "lag", topicDenial},
-	{"consumer groups", cluster.SourceGroups, "lag", groupDenial},
-	{"min.insync.replicas settings", cluster.SourceConfigs, "configs", minISRDenial},
+	{"topics", cluster.SourceOffsets, "lag", topicDenial, advice.Advice{}},
+	{"consumer groups", cluster.SourceGroups, "lag", groupDenial, excludeGroups},
+	{"min.insync.replicas settings", cluster.SourceConfigs, "configs", minISRDenial, declareMinISR},
 }
+
+var (
+	excludeGroups = advice.Do("exclude groups", `If evenkeel should not monitor these groups, add them to groups.exclude, where ".*" matches all.`)
+	declareMinISR = advice.Do("declare min ISR",
+		"If you cannot grant it, set kafka.min_insync_replicas or --kafka.min-insync-replicas to the brokers' min.insync.replicas.")
+)
+
+var describeConfigs = advice.ACL{Operation: "DescribeConfigs", Resource: advice.AllTopics}
 
 var (
 	groupAlerts     = detect.Alerts{alert.Lagging, alert.WillLoseMessages}
@@ -59,7 +70,7 @@ func checkDenials(d *detect.Detector) {
 			Text:       "evenkeel is not authorized to read any " + e.name,
 			Reason:     "its user lacks " + found.missing.String(),
 			Effects:    []cluster.Effect{{Text: "alerts such as " + strings.Join(names, ", ") + " cannot fire"}},
-			Advice:     advice.Join(grant(d, found.missing), advice.Or(optOut(e.source))),
+			Advice:     advice.Join(grant(d, found.missing), advice.Or(e.optOut)),
 		}})
 	}
 }
@@ -71,12 +82,38 @@ func grant(d *detect.Detector, acl advice.ACL) advice.Advice {
 	return step.Run(cluster.Tools(d.Snapshot).Allow(user, acl))
 }
 
-func optOut(source cluster.Source) advice.Advice {
-	if source == cluster.SourceGroups {
-		return advice.Do("exclude groups", `If evenkeel should not monitor these groups, add them to groups.exclude, where ".*" matches all.`)
+// checkAssumedMinISR adds a note if kafka.min_insync_replicas stands in for topic configs that evenkeel may not read.
+func checkAssumedMinISR(d *detect.Detector) {
+	t := findAssumedMinISR(d)
+	if t == nil {
+		return
 	}
-	return advice.Do("disable alert", "If you cannot grant it, disable %s in alerts.overrides. It then no longer fires for other failed reads either.", alert.CollectorFailing.Name)
+	d.Add(cluster.Problem{
+		Severity: cluster.SeverityInfo, Visibility: true,
+		Text:   fmt.Sprintf("evenkeel assumes min.insync.replicas=%d for topics whose configs it may not read", t.MinISR),
+		Reason: "its user lacks " + describeConfigs.String(),
+		Effects: []cluster.Effect{
+			{Text: "their overrides and retention are unknown, so " + alert.WillLoseMessages.Name + " cannot fire for them"},
+			{Text: "evenkeel cannot approve restarts of their brokers"},
+		},
+		Advice: grant(d, describeConfigs),
+	})
 }
+
+// findAssumedMinISR returns a topic whose minimum ISR is assumed, or nil.
+func findAssumedMinISR(d *detect.Detector) *cluster.Topic {
+	if d.Metadata == nil {
+		return nil
+	}
+	for i := range d.Metadata.Topics {
+		if t := &d.Metadata.Topics[i]; t.IsMinISRAssumed {
+			return t
+		}
+	}
+	return nil
+}
+
+func seesMetadata(d *detect.Detector, _ *cluster.Problem) bool { return d.Metadata != nil }
 
 func denialOf(d *detect.Detector, source cluster.Source) denial {
 	for _, e := range essentials {
@@ -186,7 +223,7 @@ func minISRDenial(d *detect.Detector) denial {
 	case len(d.Metadata.Topics) == 0, slices.ContainsFunc(d.Metadata.Topics, func(t cluster.Topic) bool { return t.MinISR > 0 }):
 		return denial{isLifted: true}
 	case hasDeniedRequest(d, cluster.SourceConfigs):
-		return denial{missing: advice.ACL{Operation: "DescribeConfigs", Resource: advice.AllTopics}, disables: detect.Alerts{alert.UnderMinISR, alert.WillLoseMessages}}
+		return denial{missing: describeConfigs, disables: detect.Alerts{alert.UnderMinISR, alert.WillLoseMessages}}
 	default:
 		return denial{isLifted: isFullyRead(d, cluster.SourceConfigs)}
 	}

@@ -24,6 +24,12 @@ var Kinds = detect.Table{
 		Forbids: detect.ForbidsNothing,
 	},
 	{
+		Name:  "assumed min ISR",
+		Check: checkAssumedMinISR, Sees: seesMetadata,
+		Alerts:  detect.Alerts{alert.CollectorFailing},
+		Forbids: detect.ForbidsNothing,
+	},
+	{
 		Name:        "dns",
 		Check:       checkDNS,
 		NeedsNoData: "it is about evenkeel's own lookups, which the resolver repeats until they succeed",

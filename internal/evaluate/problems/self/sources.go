@@ -268,9 +268,13 @@ func seesFault(d *detect.Detector, p *cluster.Problem) bool {
 // still be read. So is a fault in a source without a collector, because checkStatus alerts if it leaves the cluster's
 // status unknown.
 func addFaults(d *detect.Detector, source cluster.Source, faults []cluster.Fault) {
-	isDenied := len(faults) > 0 && isDenied(d, source)
+	if len(faults) == 0 {
+		return
+	}
+	isAssumed := source == cluster.SourceConfigs && findAssumedMinISR(d) != nil
+	hasOwnProblem := isAssumed || isDenied(d, source)
 	for _, f := range faults {
-		if isDenied && kafka.IsUnauthorized(f.Err) {
+		if hasOwnProblem && kafka.IsUnauthorized(f.Err) {
 			continue
 		}
 		if errors.Is(f.Err, cluster.ErrControllerDenied) {
