@@ -127,10 +127,36 @@ type ACL struct {
 
 func (a ACL) String() string { return a.Operation + " on " + string(a.Resource) }
 
-// Allow returns the command that grants a permission to a user.
-func (t Tools) Allow(user string, acl ACL) Command {
+// Principal stands for the principal of evenkeel's user, which evenkeel cannot know: brokers can map a login to any name.
+// kafka-acls.sh rejects this word, because it lacks a type such as "User:".
+const Principal = "PRINCIPAL"
+
+// Allow returns the command that grants some ACLs to [Principal]. kafka-acls.sh grants each operation on each resource,
+// so it runs once per operation.
+func (t Tools) Allow(acls ...ACL) Command {
+	var operations []string
+	resources := map[string][]any{}
+	for _, acl := range acls {
+		if resources[acl.Operation] == nil {
+			operations = append(operations, acl.Operation)
+		}
+		resources[acl.Operation] = append(resources[acl.Operation], resourceOptions[acl.Resource]...)
+	}
+	var lines []string
+	var command Command
+	for _, operation := range operations {
+		command = t.acls(slices.Concat([]any{"--add", "--allow-principal", Principal, "--operation", operation}, resources[operation]))
+		if command.Line == "" {
+			return Command{}
+		}
+		lines = append(lines, command.Line)
+	}
+	command.Line = strings.Join(lines, " && ")
+	return command
+}
+
+func (t Tools) acls(args []any) Command {
 	const tool = "kafka-acls.sh"
-	args := slices.Concat([]any{"--add", "--allow-principal", "User:" + user, "--operation", acl.Operation}, resourceOptions[acl.Resource])
 	if t.IsOlderThan("2.1") {
 		return Shell(slices.Concat([]any{tool, "--authorizer-properties", "zookeeper.connect=" + t.ZooKeeperConnect}, args)...)
 	}

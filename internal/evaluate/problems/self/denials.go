@@ -1,7 +1,6 @@
 package self
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -31,6 +30,8 @@ type denial struct {
 	// missing is the ACL without which evenkeel sees none of the data. disables lists the alerts that need it.
 	missing  advice.ACL
 	disables detect.Alerts
+	// grants replaces missing in the advice, if that ACL hides whether evenkeel has others.
+	grants []advice.ACL
 }
 
 var essentials = []essential{
@@ -45,8 +46,6 @@ var (
 		"If you cannot grant it, set kafka.min_insync_replicas or --kafka.min-insync-replicas to the brokers' min.insync.replicas.")
 )
 
-var describeConfigs = advice.ACL{Operation: "DescribeConfigs", Resource: advice.AllTopics}
-
 var (
 	groupAlerts     = detect.Alerts{alert.Lagging, alert.WillLoseMessages}
 	partitionAlerts = detect.Alerts{alert.Offline, alert.UnderMinISR, alert.UnderReplicated}
@@ -56,8 +55,11 @@ var (
 func checkDenials(d *detect.Detector) {
 	for _, e := range essentials {
 		found := e.denial(d)
-		if found.disables == nil {
+		if found.disables == nil || isPartOfTopicDenial(d, e.source) {
 			continue
+		}
+		if found.grants == nil {
+			found.grants = []advice.ACL{found.missing}
 		}
 		var names []string
 		for _, a := range found.disables {
@@ -70,16 +72,14 @@ func checkDenials(d *detect.Detector) {
 			Text:       "evenkeel is not authorized to read any " + e.name,
 			Reason:     "its user lacks " + found.missing.String(),
 			Effects:    []cluster.Effect{{Text: "alerts such as " + strings.Join(names, ", ") + " cannot fire"}},
-			Advice:     advice.Join(grant(d, found.missing), advice.Or(e.optOut)),
+			Advice:     advice.Join(grant(d, found.grants...), advice.Or(e.optOut)),
 		}})
 	}
 }
 
-func grant(d *detect.Detector, acl advice.ACL) advice.Advice {
-	user := cmp.Or(d.Snapshot.User, "USER")
-	step := advice.Do("grant", "Grant %s to evenkeel's user, which can take five minutes to show. If its principal is not User:%s, change that in the command.",
-		acl, cluster.Printable(user))
-	return step.Run(cluster.Tools(d.Snapshot).Allow(user, acl))
+// isPartOfTopicDenial reports whether the problem about topics covers a source. Its advice grants all ACLs at once.
+func isPartOfTopicDenial(d *detect.Detector, source cluster.Source) bool {
+	return source != cluster.SourceOffsets && isDenied(d, cluster.SourceOffsets)
 }
 
 // checkAssumedMinISR adds a note if kafka.min_insync_replicas stands in for topic configs that evenkeel may not read.
@@ -126,7 +126,8 @@ func denialOf(d *detect.Detector, source cluster.Source) denial {
 }
 
 func seesDenial(d *detect.Detector, p *cluster.Problem) bool {
-	return denialOf(d, cluster.Source(p.Key.Subject)).isLifted
+	source := cluster.Source(p.Key.Subject)
+	return denialOf(d, source).isLifted || isPartOfTopicDenial(d, source)
 }
 
 // isDenied reports whether checkDenials reports a source, so that its single denials need no problems.
@@ -142,11 +143,10 @@ func topicDenial(d *detect.Detector) denial {
 	if d.Metadata == nil {
 		return denial{}
 	}
-	describe := advice.ACL{Operation: "Describe", Resource: advice.AllTopics}
 	if len(d.Metadata.Topics) == 0 {
 		// After a real loss, the brokers also have logs of topics that the metadata lacks.
 		if d.Snapshot.HiddenTopics && d.Snapshot.LostMetadata == nil {
-			return denial{missing: describe, disables: slices.Concat(partitionAlerts, groupAlerts)}
+			return denial{missing: describeTopics, grants: documentedACLs(d.Snapshot), disables: slices.Concat(partitionAlerts, groupAlerts)}
 		}
 		return denial{isLifted: cluster.ShowsDeletions(d.Snapshot)}
 	}
@@ -158,7 +158,7 @@ func topicDenial(d *detect.Detector) denial {
 	isInOutage := func(t cluster.Topic) bool { return hasNoLeaderToAsk(d, t) }
 	// ZooKeeper shows all topics, but their offsets come from the brokers.
 	if hasDeniedRequest(d, cluster.SourceOffsets) && !slices.ContainsFunc(d.Metadata.Topics, isInOutage) {
-		return denial{missing: describe, disables: groupAlerts}
+		return denial{missing: describeTopics, grants: documentedACLs(d.Snapshot), disables: groupAlerts}
 	}
 	return denial{isLifted: isFullyRead(d, cluster.SourceOffsets)}
 }
@@ -193,23 +193,18 @@ func groupDenial(d *detect.Detector) denial {
 	}
 	switch {
 	case kafka.IsUnauthorized(s.Groups.Err()), ok && mayHideGroups(d, groups):
-		return denial{missing: advice.ACL{Operation: "Describe", Resource: advice.Cluster}, disables: groupAlerts}
+		return denial{missing: describeCluster, grants: []advice.ACL{describeCluster, groupACL(s)}, disables: groupAlerts}
 	case !ok:
 		return denial{}
 	case hasConsumers(func(g *cluster.Group) bool { return !g.OffsetsUnknown }):
 		return denial{isLifted: true}
 	case !hasDeniedRequest(d, cluster.SourceGroups):
 		return denial{isLifted: len(groups.Unread) == 0 && !slices.Contains(s.UnreadGroupPartitions(), true)}
-	case topicDenial(d).disables != nil:
-		// Brokers deny some groups because of their topics.
-		return denial{}
 	case hasConsumers(func(g *cluster.Group) bool { return !kafka.IsUnauthorized(groups.Unread[g.Name]) }):
 		// A group that evenkeel may read is only unavailable.
 		return denial{}
-	case s.IsOlderThan("1.0"):
-		return denial{missing: advice.ACL{Operation: "Read", Resource: advice.AllGroups}, disables: groupAlerts}
 	default:
-		return denial{missing: advice.ACL{Operation: "Describe", Resource: advice.AllGroups}, disables: groupAlerts}
+		return denial{missing: groupACL(s), disables: groupAlerts}
 	}
 }
 

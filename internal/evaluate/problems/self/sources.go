@@ -61,7 +61,7 @@ func checkPermissions(d *detect.Detector) {
 		d.Add(cluster.Problem{
 			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "Some topics are hidden from evenkeel",
-			Advice: advice.Do("grant", "Grant DESCRIBE on all topics to evenkeel's user."),
+			Advice: grant(d, describeTopics),
 		})
 	}
 }
