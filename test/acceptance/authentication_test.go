@@ -142,9 +142,8 @@ func TestAuthentication(t *testing.T) {
 			`evenkeel_collector_errors_total{collector="isr",reason="permission"} >0`,
 			`kafka_consumergroup_lag{consumergroup="billing",partition="0",topic="test"} 6`)...,
 	)
-	p.waitForClusterMetrics("nobody", "missing permissions", 60*time.Second, "kafka_cluster_reachable 1",
-		"!kafka_active_controllers", "!kafka_offline_partitions",
-		`!evenkeel_collector_success{collector="isr"}`, `!evenkeel_collector_success{collector="brokers"}`)
+	p.waitForClusterMetrics("nobody", "missing permissions", 60*time.Second, "kafka_cluster_reachable 1", "kafka_brokers 1",
+		`evenkeel_limited{what="controller_unconfirmed"} 1`, `evenkeel_limited{what="hidden_topics"} 1`)
 	p.waitForClusterMetrics("narrow", "that it does not see all topics", 60*time.Second, "kafka_brokers 1", "kafka_active_controllers 1",
 		`evenkeel_limited{what="hidden_topics"} 1`)
 	p.waitFor("the report says what to check", time.Minute, func() error {
@@ -159,9 +158,9 @@ func TestAuthentication(t *testing.T) {
 			t.Errorf("the log contains the secret %q", secret)
 		}
 	}
-	// After an error, evenkeel waits 5 s before it asks again.
+	// After an error, evenkeel waits 5 s before it asks again. Each attempt tries the secret in the header and in the body.
 	all, refused := c.Tokens().Requests()
-	if all-refused > 3 || refused > 1+int(time.Since(started)/(5*time.Second)) {
+	if all-refused > 3 || refused > 2*(1+int(time.Since(started)/(5*time.Second))) {
 		t.Errorf("the token endpoint received %d requests, %d of them with the wrong secret, want fewer", all, refused)
 	}
 }

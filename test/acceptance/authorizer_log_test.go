@@ -25,7 +25,7 @@ func testAuthorizerLog(t *testing.T, kafka string) {
 	c := testbed.StartT(t, testbed.Spec{
 		Kafka: kafka, Brokers: 1, ZooKeepers: 1, Authorizer: true,
 		Listeners: []testbed.Listener{{Name: "SECURE", Protocol: "SASL_PLAINTEXT", Mechanisms: []string{"PLAIN"}}},
-		Users:     map[string]string{"documented": "right", "tenant": "right"},
+		Users:     map[string]string{"documented": "right", "tenant": "right", "blind": "right", "nogroups": "right"},
 	})
 	// A throttled topic makes evenkeel want the configs of every broker.
 	must(t, c.CreateTopicWith(ctx, "test", [][]int32{{0}}, map[string]string{"leader.replication.throttled.replicas": "*"}))
@@ -43,6 +43,9 @@ func testAuthorizerLog(t *testing.T, kafka string) {
 	}
 	startAs("documented")
 	tenant := startAs("tenant")
+	must(t, c.Allow(ctx, "nogroups", sarama.AclResourceTopic, "*", sarama.AclOperationDescribe))
+	start(t, loginFlag(t, c, "nogroups"))
+	start(t, loginFlag(t, c, "blind"))
 	time.Sleep(10 * time.Minute)
 
 	log, err := os.ReadFile(c.Broker(0).LogFile())
@@ -56,8 +59,10 @@ func testAuthorizerLog(t *testing.T, kafka string) {
 		{`User:tenant is Denied.* (DescribeCluster|Metadata)`, 1, 12},
 		{`User:tenant is Denied.* DescribeConfigs`, 1, 12},
 		{`User:tenant is Denied.* DescribeLogDirs`, 1, 15},
-		// On a busy machine, other classes log that the controller is slow.
-		{` ERROR kafka\.server\.`, 0, 12},
+		{`User:blind is Denied.*__evenkeel-acl-check`, 1, 3},
+		{`User:nogroups is Denied.*__evenkeel-acl-check`, 1, 3},
+		// Three users lack DESCRIBE on the cluster. On a busy machine, other classes log that the controller is slow.
+		{` ERROR kafka\.server\.`, 0, 3 * 12},
 	} {
 		got := len(regexp.MustCompile(want.pattern).FindAll(log, -1))
 		t.Logf("%d lines match %q", got, want.pattern)

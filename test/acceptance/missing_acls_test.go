@@ -4,8 +4,10 @@ package acceptance
 
 import (
 	"fmt"
+	"maps"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -27,7 +29,10 @@ var documentedACLs = map[string]struct {
 	"nogroups":  {sarama.AclResourceGroup, "*", sarama.AclOperationDescribe},
 }
 
-// TestMissingACLs leaves out each documented ACL in turn, and runs the command that evenkeel prints.
+// withoutACLs is the user who has none.
+const withoutACLs = "newcomer"
+
+// TestMissingACLs leaves out each documented ACL in turn, then all, and runs the command that evenkeel prints.
 func TestMissingACLs(t *testing.T) {
 	t.Parallel()
 	onReleases(t, testMissingACLs, "4.4.0", "2.8.2")
@@ -36,29 +41,40 @@ func TestMissingACLs(t *testing.T) {
 func testMissingACLs(t *testing.T, release string) {
 	ctx := t.Context()
 	c := startWithACLs(t, release)
-	configOf := func(user string) string {
-		const file = "clusters: [{name: c, poll: %s, kafka: {brokers: [%s], sasl: {mechanism: PLAIN, username: %s, password: right}}}]"
-		return "--config.file=" + tempFile(t, fmt.Sprintf(file, pollConfig, c.Listener("SECURE")[0], user))
-	}
+	configOf := func(user string) string { return loginFlag(t, c, user) }
 	documented := start(t, configOf("documented"))
 	documented.waitForVerdict("healthy")
+	if code, out, _ := run(t, "check", configOf(withoutACLs)); code == 0 {
+		t.Errorf("an empty cluster is healthy for a user without ACLs: %s", out)
+	}
 	must(t, c.CreateTopic(ctx, "test", [][]int32{{0}}))
 	must(t, c.Produce(ctx, "test", 0, 10))
 	must(t, c.CommitOffset(ctx, "billing", "test", 0, 10))
 
 	grant := regexp.MustCompile(`kafka-acls.sh --.*`)
-	for user := range documentedACLs {
+	for _, user := range append(slices.Sorted(maps.Keys(documentedACLs)), withoutACLs) {
 		p := start(t, configOf(user))
-		p.waitForMatch("/metrics", regexp.MustCompile(`kafka_problem_start_timestamp_seconds\{.*EvenkeelCollectorFailing`))
+		// Only a note says what is missing without DESCRIBE on the cluster.
+		isNote := user == "nocluster"
+		if isNote {
+			p.awaitOnlyInformation()
+		} else {
+			p.waitForMatch("/metrics", regexp.MustCompile(`kafka_problem_diagnosis_timestamp_seconds\{.*EvenkeelCollectorFailing.*PRINCIPAL`))
+		}
+		p.expectNoLogin(user)
 		p.stop()
 		code, out, _ := run(t, "check", configOf(user))
 		t.Log(out)
-		if code == 0 || len(grant.FindAllString(out, -1)) != 1 {
-			t.Fatalf("%s: check exits with %d, want a failure and one command", user, code)
+		command := grant.FindString(out)
+		if (code == 0) != isNote || command == "" {
+			t.Fatalf("%s: check exits with %d and prints the command %q", user, code, command)
 		}
-		must(t, c.Paste(ctx, grant.FindString(out)))
+		if user == withoutACLs && c.Paste(ctx, command) == nil {
+			t.Errorf("Kafka accepts the placeholder in %s", command)
+		}
+		must(t, c.Paste(ctx, forUser(command, user)))
 		documented.waitFor("the command has helped "+user, 10*time.Second, func() error {
-			if code, out, _ := run(t, "check", configOf(user)); code != 0 || strings.Contains(out, "not authorized") {
+			if code, out, _ := run(t, "check", configOf(user)); code != 0 || grant.MatchString(out) {
 				return fmt.Errorf("check says %s", out)
 			}
 			return nil
@@ -66,11 +82,11 @@ func testMissingACLs(t *testing.T, release string) {
 	}
 	documented.awaitOnlyInformation()
 
-	must(t, c.Paste(ctx, "kafka-acls.sh --bootstrap-server "+c.Bootstrap()[0]+" --remove --force --allow-principal User:documented --operation Describe --topic '*'"))
+	revokeDescribe(t, c, "documented", "--topic")
 	if release == "4.4.0" {
 		documented.awaitProblem("not authorized to read any topics", true, 20*time.Second)
 		documented.awaitProblem("lost its metadata", false, 10*time.Second)
-		must(t, c.Paste(ctx, documented.stepsFor("EvenkeelCollectorFailing")[1].Command))
+		must(t, c.Paste(ctx, forUser(documented.stepsFor("EvenkeelCollectorFailing")[1].Command, "documented")))
 	} else {
 		// Without a metadata log or access to ZooKeeper, only an administrator can rule out a loss.
 		documented.awaitProblem("lost its metadata", true, 20*time.Second)
@@ -80,13 +96,96 @@ func testMissingACLs(t *testing.T, release string) {
 	documented.awaitOnlyInformation()
 }
 
+// TestKafkaExporterACLs has users with the two ACLs of kafka_exporter, and a team whose ACLs cover only its own names.
+func TestKafkaExporterACLs(t *testing.T) {
+	t.Parallel()
+	onReleases(t, testKafkaExporterACLs, "4.4.0", "2.8.2")
+}
+
+func testKafkaExporterACLs(t *testing.T, release string) {
+	ctx := t.Context()
+	c := startWithACLs(t, release)
+	const user = "dropin"
+	run(t, "check", loginFlag(t, c, "documented"))
+	must(t, c.CreateTopic(ctx, "shop-orders", [][]int32{{0}}))
+	must(t, c.Produce(ctx, "shop-orders", 0, 10))
+	must(t, c.Allow(ctx, user, sarama.AclResourceTopic, "*", sarama.AclOperationDescribe))
+	declared := []string{loginFlag(t, c, user), "--kafka.min-insync-replicas=1"}
+	expectAlerts := func(flags []string, collectors ...string) {
+		t.Helper()
+		p := start(t, flags...)
+		defer p.stop()
+		p.waitForPolls(3)
+		p.expectNoLogin(user)
+		text, err := p.get("/metrics")
+		must(t, err)
+		var got []string
+		for _, match := range regexp.MustCompile(`(?m)^kafka_problem_start_timestamp_seconds\{.*collector="(\w*)"`).FindAllStringSubmatch(text, -1) {
+			got = append(got, match[1])
+		}
+		if !slices.Equal(got, collectors) || strings.Count(text, "\nkafka_problem_start_timestamp_seconds{") != len(got) {
+			t.Errorf("want alerts only for the collectors %q, got %+v", collectors, p.status().Troubles)
+		}
+	}
+	expectAlerts(declared, "lag")
+	must(t, c.Allow(ctx, user, sarama.AclResourceGroup, "*", sarama.AclOperationDescribe))
+	expectAlerts([]string{declared[0]}, "configs")
+	// The requests for a made-up topic and group must create neither that topic nor the offsets topic.
+	topics, err := c.Shell(ctx, "kafka-topics.sh --list --bootstrap-server "+c.Bootstrap()[0])
+	must(t, err)
+	if strings.Contains(topics, "__") {
+		t.Errorf("evenkeel has created a topic: %s", topics)
+	}
+	must(t, c.CommitOffset(ctx, "shop-billing", "shop-orders", 0, 10))
+	expectAlerts([]string{declared[0]}, "configs")
+
+	must(t, c.Paste(ctx, "kafka-acls.sh --bootstrap-server "+c.Bootstrap()[0]+
+		" --add --allow-principal User:team --operation Describe --resource-pattern-type prefixed --topic shop- --group shop-"))
+	expectAlerts([]string{loginFlag(t, c, "team"), declared[1]})
+
+	p := start(t, declared...)
+	p.awaitOnlyInformation()
+	revokeDescribe(t, c, user, "--group")
+	p.awaitProblem("not authorized to read any consumer groups", true, 20*time.Second)
+	must(t, c.Allow(ctx, user, sarama.AclResourceGroup, "*", sarama.AclOperationDescribe))
+	p.awaitOnlyInformation()
+}
+
+func loginFlag(t *testing.T, c *testbed.Cluster, user string) string {
+	const file = "clusters: [{name: c, poll: %s, kafka: {brokers: [%s], sasl: {mechanism: PLAIN, username: %s, password: right}}}]"
+	return "--config.file=" + tempFile(t, fmt.Sprintf(file, pollConfig, c.Listener("SECURE")[0], user))
+}
+
+func forUser(command, user string) string {
+	return strings.ReplaceAll(command, "PRINCIPAL", "User:"+user)
+}
+
+// revokeDescribe removes the ACL for all names of a resource, such as --topic.
+func revokeDescribe(t *testing.T, c *testbed.Cluster, user, resource string) {
+	t.Helper()
+	const command = "kafka-acls.sh --bootstrap-server %s --remove --force --allow-principal User:%s --operation Describe %s '*'"
+	must(t, c.Paste(t.Context(), fmt.Sprintf(command, c.Bootstrap()[0], user, resource)))
+}
+
+// expectNoLogin checks that no metric has the name of evenkeel's user. Alerts get their texts from the same advice.
+func (p *program) expectNoLogin(user string) {
+	p.t.Helper()
+	text, err := p.get("/metrics")
+	must(p.t, err)
+	if line := regexp.MustCompile(`.*` + user + `.*`).FindString(text); line != "" {
+		p.t.Errorf("a metric names the user %s: %s", user, line)
+	}
+}
+
 func startWithACLs(t *testing.T, release string) *testbed.Cluster {
 	users := map[string]string{"admin": "right", "documented": "right"}
 	for user := range documentedACLs {
 		users[user] = "right"
 	}
+	all := map[string]string{withoutACLs: "right", "dropin": "right", "team": "right"}
+	maps.Copy(all, users)
 	c := testbed.StartT(t, testbed.Spec{
-		Kafka: release, Brokers: 1, ZooKeepers: 1, Authorizer: true, Users: users,
+		Kafka: release, Brokers: 1, ZooKeepers: 1, Authorizer: true, Users: all,
 		Listeners: []testbed.Listener{{Name: "SECURE", Protocol: "SASL_PLAINTEXT", Mechanisms: []string{"PLAIN"}}},
 	})
 	for user := range users {

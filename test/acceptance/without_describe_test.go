@@ -24,6 +24,7 @@ func TestRecoveryWithoutDescribe(t *testing.T) {
 	})
 	must(t, c.CreateTopic(ctx, "test", [][]int32{{0}}))
 	must(t, c.Allow(ctx, "tenant", sarama.AclResourceTopic, "*", sarama.AclOperationDescribe, sarama.AclOperationDescribeConfigs))
+	must(t, c.Allow(ctx, "tenant", sarama.AclResourceGroup, "*", sarama.AclOperationDescribe))
 	p := start(t, "--config.file="+tempFile(t, fmt.Sprintf(`
 clusters:
   - name: c

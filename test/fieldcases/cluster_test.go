@@ -25,7 +25,9 @@ type world struct {
 	Topics     map[string]*topic
 	Groups     map[string]*group
 	Quorum     *quorum // three voters by default
-	Chroot     string  // znode of the Kafka cluster; the root by default
+	// Describes limits what evenkeel's user may describe. Without it, the user may describe everything.
+	Describes *acls
+	Chroot    string // znode of the Kafka cluster; the root by default
 }
 
 // fakeCluster is a fake cluster. The lock guards the world, which changes between steps.

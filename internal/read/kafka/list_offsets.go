@@ -111,6 +111,25 @@ func (c *Client) ListOffsets(ctx context.Context, n Node, position Position, req
 	return result, nil
 }
 
+// CheckTopicACL returns the denial if the user may not describe a topic, or the error of the request. The topic need not
+// exist: unlike Metadata, ListOffsets never creates it. Kafka 0.10.1 to 0.11 call a denied topic unknown.
+func (c *Client) CheckTopicACL(ctx context.Context, n Node, topic string) error {
+	request := kmsg.NewPtrListOffsetsRequest()
+	addPartition(request, topic, 1, 0, int64(Latest))
+	response, err := request.RequestWith(ctx, c.to(n, versionRange{newest: maxListOffsetsVersion}))
+	if err != nil {
+		return err
+	}
+	for _, t := range response.Topics {
+		for _, p := range t.Partitions {
+			if err := partitionOffset(n, topic, p).Err; IsUnauthorized(err) {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // splitByTopic gives each topic its part of one slice. In a large cluster, a broker leads one partition of many topics.
 func splitByTopic[T any](all []T, requested map[string][]int32) map[string][]T {
 	byTopic := make(map[string][]T, len(requested))

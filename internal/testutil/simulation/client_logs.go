@@ -27,6 +27,16 @@ func (c *Cluster) ledBy(b *Broker, topic string, id int32) (*Partition, error) {
 	}
 }
 
+func (c *client) CheckTopicACL(ctx context.Context, n kafka.Node, topic string) error {
+	_, err := request(ctx, c, n, ListOffsets, func(*Broker) (none struct{}, err error) {
+		if c.Denies("topic", topic) {
+			return none, sarama.ErrTopicAuthorizationFailed
+		}
+		return none, nil
+	})
+	return err
+}
+
 func (c *client) ListOffsets(ctx context.Context, n kafka.Node, position kafka.Position, requested map[string][]int32) (kafka.LogOffsets, error) {
 	return request(ctx, c, n, ListOffsets, func(b *Broker) (kafka.LogOffsets, error) {
 		response := kafka.LogOffsets{Offsets: map[string][]cluster.Offset{}}

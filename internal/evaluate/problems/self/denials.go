@@ -172,14 +172,6 @@ func hasNoLeaderToAsk(d *detect.Detector, t cluster.Topic) bool {
 	})
 }
 
-// mayHideGroups reports whether an empty list of groups is due to ACLs. Without Describe on the cluster, which the disks
-// also need, brokers silently omit the groups that a user may not describe.
-func mayHideGroups(d *detect.Detector, groups *cluster.Groups) bool {
-	hasCommits := d.Metadata.Topic(cluster.OffsetsTopic) != nil
-	lacksDescribe := d.Snapshot.Mode == cluster.ModeZooKeeper && kafka.IsUnauthorized(d.Snapshot.Outcomes[cluster.SourceLogDirs].Err)
-	return groups.IsListEmpty && hasCommits && lacksDescribe && cluster.ControllerDenial(d.Snapshot) == nil && !detect.LacksGroups(d.Snapshot)
-}
-
 func groupDenial(d *detect.Detector) denial {
 	s := d.Snapshot
 	groups, ok := s.Groups.Get()
@@ -192,7 +184,7 @@ func groupDenial(d *detect.Detector) denial {
 		return false
 	}
 	switch {
-	case kafka.IsUnauthorized(s.Groups.Err()), ok && mayHideGroups(d, groups):
+	case kafka.IsUnauthorized(s.Groups.Err()):
 		return denial{missing: describeCluster, grants: []advice.ACL{describeCluster, groupACL(s)}, disables: groupAlerts}
 	case !ok:
 		return denial{}
