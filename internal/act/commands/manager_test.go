@@ -71,7 +71,7 @@ func TestOlderStateDoesNotHidePause(t *testing.T) {
 			d.afterStore = pause
 			_, _ = m.Load(t.Context())
 		},
-		"state from the group": func(m *Manager, d *slowData, pause func()) {
+		"state from the group": func(m *Manager, _ *slowData, pause func()) {
 			older, _ := m.Update(t.Context(), unchanged)
 			pause()
 			m.store.Save = func(State) error { return nil }
