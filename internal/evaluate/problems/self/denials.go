@@ -113,8 +113,6 @@ func findAssumedMinISR(d *detect.Detector) *cluster.Topic {
 	return nil
 }
 
-func seesMetadata(d *detect.Detector, _ *cluster.Problem) bool { return d.Metadata != nil }
-
 func denialOf(d *detect.Detector, source cluster.Source) denial {
 	for _, e := range essentials {
 		if e.source == source {

@@ -25,7 +25,7 @@ var Kinds = detect.Table{
 	},
 	{
 		Name:  "assumed min ISR",
-		Check: checkAssumedMinISR, Sees: seesMetadata,
+		Check: checkAssumedMinISR, Sees: detect.SeesMetadata,
 		Alerts:  detect.Alerts{alert.CollectorFailing},
 		Forbids: detect.ForbidsNothing,
 	},
