@@ -8,17 +8,20 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/activity"
 	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 
 // oneFlag is a simulated cluster with ZooKeeper, and an instance that only knows a broker's address.
 type oneFlag struct {
 	*simulation.Cluster
-	t *testing.T
-	e *Exporter
+	t        *testing.T
+	e        *Exporter
+	interval time.Duration
 }
 
 var zooKeeperNote = cluster.ProblemKey{Kind: "unmonitored ZooKeeper"}
@@ -30,13 +33,13 @@ func newOneFlag(t *testing.T, release string) *oneFlag {
 	c.CreateTopic("orders", 3, 3).InheritsMinISR = true
 	c.AddGroup("billing", "orders")
 	c.Advance()
-	return &oneFlag{Cluster: c, t: t}
+	return &oneFlag{Cluster: c, t: t, interval: config.DefaultPollInterval}
 }
 
 // watch starts an instance with further keys below kafka, and lets it poll.
 func (o *oneFlag) watch(shard config.Shard, keys string) {
-	const yaml = `{state_file: "", clusters: [{name: a, kafka: {brokers: ["kafka:9092"], %s}}]}`
-	cfg, err := config.Parse("test.yml", fmt.Appendf(nil, yaml, keys))
+	const yaml = `{state_file: "", clusters: [{name: a, kafka: {brokers: ["kafka:9092"], %s}, poll: {interval: %s}}]}`
+	cfg, err := config.Parse("test.yml", fmt.Appendf(nil, yaml, keys, o.interval))
 	if err != nil {
 		o.t.Fatal(err)
 	}
@@ -189,14 +192,16 @@ func TestSlowBrokerWithOneFlag(t *testing.T) {
 	for id := range 3 {
 		synctest.Test(t, func(t *testing.T) {
 			o := newOneFlag(t, "3.9")
+			// The first request has then waited for longer than an election when the next poll begins.
+			o.interval = time.Minute
 			o.watch(config.Shard{}, "")
 			o.change(func() {
 				o.Failures[simulation.DescribeConfigs] = simulation.Failure{Broker: o.Brokers[id], Err: simulation.ErrHangs}
 			})
 			for range 80 {
 				time.Sleep(15 * time.Second)
-				if p := o.snapshot().Problem(cluster.KeyZooKeeperAccess); p != nil {
-					t.Fatalf("broker %d: got %v", id, p)
+				if s := o.snapshot(); s.Problem(cluster.KeyZooKeeperAccess) != nil || !s.IsStatusKnown() {
+					t.Fatalf("broker %d: got %v", id, s.Problems)
 				}
 			}
 			if !o.snapshot().ZooKeeperCheck.Works {
@@ -261,5 +266,42 @@ func TestZooKeeperNote(t *testing.T) {
 				t.Errorf("%s: got the advice %q", name, note.Action)
 			}
 		})
+	}
+}
+
+// A command asks one broker, and cannot wait for a second poll.
+func TestCommandDuringZooKeeperOutage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOneFlag(t, "3.9")
+		o.setZooKeeper(false)
+		cfg, err := config.Parse("test.yml", fmt.Appendf(nil, `{clusters: [{name: a, %s}]}`, o.Addresses()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		p, err := poll.New(cfg.Clusters[0], poll.Memory{}, quiet)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer p.Close()
+		p.UseConnector(o.Connector(func() {}))
+		s := p.Poll(t.Context(), cluster.TriggerInterval).Snapshot
+		if found := s.Problem(cluster.KeyZooKeeperAccess); found == nil || found.Severity == cluster.SeverityInfo {
+			t.Errorf("got %v", s.Problems)
+		}
+		if note := s.Problem(zooKeeperNote); !strings.Contains(note.Action, simulation.ZooKeeperServers[0]) {
+			t.Errorf("got the advice %q", note.Action)
+		}
+		o.wantBlockedThreads(1)
+	})
+}
+
+// After a restart, evenkeel's new requests have not waited for long yet.
+func TestZooKeeperOutageStaysUntilAnAnswer(t *testing.T) {
+	j := &judged{counters: activity.NewCounters(), now: time.Now()}
+	for i, c := range []cluster.ZooKeeperCheck{{Waiting: []int32{0, 1}, IsLost: true}, {Waiting: []int32{0}}, {Works: true}} {
+		s := j.poll(func(s *sceneSnapshot) { s.ZooKeeperCheck = &c })
+		if hasEnded := s.Problem(cluster.KeyZooKeeperAccess) == nil; hasEnded != c.Works {
+			t.Errorf("poll %d: got %v", i, s.Problems)
+		}
 	}
 }
