@@ -56,7 +56,7 @@ func (p *Reader) Close() { p.zooKeeper.forget() }
 func (p *Reader) checkZooKeeper(ctx context.Context, r *round.Round, metadata *cluster.TopicMetadata) (controller *int32, err error) {
 	z := &p.zooKeeper
 	z.collect()
-	z.observe(metadata)
+	z.observe(r, metadata)
 	nodes := slices.DeleteFunc(round.Answering(r.Snapshot), func(n kafka.Node) bool { return !readsZooKeeper(r, n) })
 	if len(nodes) == 0 {
 		return nil, nil

@@ -28,9 +28,10 @@ func TestInstancesChooseDifferentBrokers(t *testing.T) {
 // Brokers that have frozen at different moments take turns in answering, which must not look like a change each time.
 func TestEachStateOfMetadataCountsOnce(t *testing.T) {
 	var z zooKeeperRequests
+	r := &round.Round{Snapshot: &cluster.Snapshot{}}
 	sent := 0
 	for poll := range 20 {
-		z.observe(&cluster.TopicMetadata{Topics: []cluster.Topic{{Partitions: []cluster.Partition{{Leader: int32(poll % 2)}}}}})
+		z.observe(r, &cluster.TopicMetadata{Topics: []cluster.Topic{{Partitions: []cluster.Partition{{Leader: int32(poll % 2)}}}}})
 		if len(z.unanswered) < maxBlockedThreads {
 			z.unanswered = append(z.unanswered, &zooKeeperRequest{})
 			sent++

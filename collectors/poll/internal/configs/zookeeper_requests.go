@@ -124,8 +124,13 @@ func (z *zooKeeperRequests) forget() {
 
 // observe forgets the closed requests if the metadata has changed, which takes ZooKeeper. Their answers cannot arrive
 // anymore. Brokers may differ in their frozen metadata, so each state counts only once.
-func (z *zooKeeperRequests) observe(metadata *cluster.TopicMetadata) {
+func (z *zooKeeperRequests) observe(r *round.Round, metadata *cluster.TopicMetadata) {
 	if len(z.unanswered) == 0 {
+		return
+	}
+	// During a migration, a KRaft controller changes the metadata without ZooKeeper.
+	if r.Migration().IsRunning {
+		z.seen = nil
 		return
 	}
 	state := fingerprint(metadata)
