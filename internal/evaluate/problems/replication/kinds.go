@@ -14,7 +14,7 @@ import (
 var Kinds = detect.Table{
 	{
 		Name: cluster.KeyOffline.Kind, Rank: detect.RankPartitions,
-		Check: checkOffline, Sees: detect.SeesPartitions, Culprits: detect.WholeCluster,
+		Check: checkOffline, Sees: seesOffline, Culprits: detect.WholeCluster,
 		Alerts:  detect.Alerts{alert.Offline},
 		Forbids: detect.ForbidsNothing,
 	},

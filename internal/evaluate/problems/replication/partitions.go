@@ -14,6 +14,10 @@ import (
 
 // checkOffline adds the partitions without a leader that no broker's problem explains.
 func checkOffline(d *detect.Detector) {
+	if knowsOnlyLeaders(d) {
+		checkLeaderless(d)
+		return
+	}
 	if d.Impacts.Of(cluster.KeyOffline).HasOffline() {
 		d.AddWithImpact(detect.Finding{Count: &d.Snapshot.Summary.Offline, Tolerated: detect.FailoverPeriod, Problem: cluster.Problem{
 			Text:   "Partitions have no leader",
@@ -21,6 +25,38 @@ func checkOffline(d *detect.Detector) {
 			Advice: advice.CheckControllerLog,
 		}})
 	}
+}
+
+// knowsOnlyLeaders reports whether the metadata is from Kafka before 0.11, which leaves out the replicas of dead brokers.
+func knowsOnlyLeaders(d *detect.Detector) bool {
+	s := d.Snapshot
+	return d.Metadata != nil && d.Metadata.LeadersOnly && s.Mode == cluster.ModeZooKeeper && s.IsStatusKnown()
+}
+
+// checkLeaderless adds all partitions without a leader, because no replicas show which broker is the cause.
+func checkLeaderless(d *detect.Detector) {
+	var names cluster.Names
+	for t, p := range d.Metadata.Partitions() {
+		if p.LeaderKnown() && p.Leader == cluster.NoLeader {
+			names.AddPartition(cluster.NameOf(t, p))
+		}
+	}
+	if names.Count == 0 {
+		return
+	}
+	d.AddFinding(detect.Finding{Count: &names.Count, Tolerated: detect.FailoverPeriod, Problem: cluster.Problem{
+		Text:    "Partitions have no leader",
+		Reason:  "without zookeeper.servers, these brokers do not show where the replicas are",
+		Effects: []cluster.Effect{names.Effect("%s offline", cluster.Partitions(names.Count, "is", "are"))},
+		Advice: advice.Join(
+			advice.Do("fix brokers", "If evenkeel reports a broker as down, follow the steps for that problem."),
+			advice.CheckControllerLog,
+		),
+	}})
+}
+
+func seesOffline(d *detect.Detector, _ *cluster.Problem) bool {
+	return d.PartitionsKnown() || knowsOnlyLeaders(d)
 }
 
 func seesMinISR(d *detect.Detector, _ *cluster.Problem) bool {
