@@ -12,7 +12,7 @@ import (
 )
 
 // foreign starts the names of another team's groups and topics. Their denials outlast the healing, and excuse nothing.
-const foreign = "foreign"
+const foreign = simulation.Foreign
 
 const hiddenTopic = foreign + "-hidden"
 
@@ -51,9 +51,10 @@ func (l *life) liftDenials() {
 // checkRecoveryWithoutDescribe checks that a healed cluster needs no more permissions to resolve a problem than it took
 // to find it. Then it grants DESCRIBE on the cluster.
 func (l *life) checkRecoveryWithoutDescribe() {
-	if !l.Denied[simulation.Describe] {
+	if !l.Denied[simulation.Describe] || l.ACLs != simulation.AllACLs {
 		return
 	}
+	l.followRestartStep()
 	healed := time.Now()
 	l.wait(slack)
 	for l.holds() && slices.ContainsFunc(l.evenkeel.report().unresolved(), l.truth.mustResolveWithoutDescribe) {
@@ -77,7 +78,7 @@ func (t *truth) mustResolveWithoutDescribe(p api.Problem) bool {
 	if p.Seen && (isAboutDenial || needsElections) {
 		return false
 	}
-	if outlastsHealing(p) {
+	if outlastsHealing(p) || t.isAboutSetup(p) {
 		return false
 	}
 	// evenkeel uses the log directories that it has read for a while, unless it has lost all that it knew.
@@ -86,14 +87,14 @@ func (t *truth) mustResolveWithoutDescribe(p api.Problem) bool {
 
 // observeDenials notes what ACLs hide. A permission that was taken away may alert.
 func (t *truth) observeDenials() {
-	t.describeDenied = since(t.describeDenied, t.Denied[simulation.Describe])
+	t.describeDenied = since(t.describeDenied, t.DeniesDescribe())
 	t.topicDenied = since(t.topicDenied, t.Denies("topic", hiddenTopic))
 	for _, request := range t.DeniedRequests() {
 		t.failed[failedRequest{request: request}] = time.Now()
 	}
-	// Only ZooKeeper can confirm a controller without this permission, and elections depend on that.
-	hasZooKeeper := t.IsZooKeeperConfigured && !t.Controllers.Exists()
-	t.allow(t.Denied[simulation.Describe] && !hasZooKeeper && t.settings.mode == "auto", "EvenkeelDegraded")
+	if t.ACLs == simulation.ExporterACLs {
+		t.configsDenied = time.Now()
+	}
 	for r := range t.Denied {
 		t.allow(true, "EvenkeelCollectorFailing")
 		if r.Kind == "config" && !isForeign(r) {
@@ -120,7 +121,12 @@ func (t *truth) deniesDeletedGroup() bool {
 // reportWithoutDenials leaves out what evenkeel says about missing permissions themselves.
 func (l *life) reportWithoutDenials() report {
 	said := l.evenkeel.report()
-	if len(l.Denied) == 0 {
+	said.problems = slices.DeleteFunc(said.problems, l.truth.isAboutSetup)
+	if !l.truth.canConfirm() {
+		delete(said.firing, "EvenkeelDegraded")
+		delete(said.firing, imbalanced)
+	}
+	if len(l.Denied) == 0 && l.ACLs == simulation.AllACLs && l.truth.canConfirm() {
 		return said
 	}
 	said.problems = slices.DeleteFunc(said.problems, func(p api.Problem) bool { return p.Seen && strings.HasPrefix(p.Action, "Grant") })
@@ -134,9 +140,6 @@ func (l *life) reportWithoutDenials() report {
 // isDenied reports whether an ACL hides something that an alert needs.
 func (t *truth) isDenied(alert string) bool {
 	needed := slices.Clone(neededRequests[alertName(alert)])
-	if t.Controllers.Exists() {
-		needed = append(needed, simulation.Reassignments)
-	}
 	if t.groups[subjectOf(alert)] != nil {
 		needed = append(needed, simulation.ListGroups)
 	}

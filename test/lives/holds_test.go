@@ -10,6 +10,7 @@ import (
 	cli "github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 
 const (
@@ -134,8 +135,11 @@ func (t *truth) isPlainlyDone(n node) bool {
 	if n.voter != nil {
 		return time.Since(r.started) > cluster.FetchTimeout
 	}
+	if !t.showsReplicas() {
+		return false
+	}
 	// The broker may have replicas of a topic that evenkeel is not allowed to see.
-	return n.broker.IsReachable() && len(t.Denied) == 0
+	return n.broker.IsReachable() && len(t.Denied) == 0 && t.ACLs == simulation.AllACLs
 }
 
 // showsNoRestart reports whether the responses prove that a node has kept running since its announcement.
@@ -152,8 +156,8 @@ func (t *truth) showsNoRestart(n node) bool {
 		return t.showsUptime(n) && n.voter.ServingSince.Before(a.began)
 	}
 	hasKeptConnection := !a.polled.IsZero() && t.restarted.Before(a.began)
-	hasRegistrationTime := t.IsZooKeeperConfigured && !t.Controllers.Exists()
-	return hasKeptConnection || hasRegistrationTime
+	// Only a znode has the time of a registration.
+	return hasKeptConnection || t.readsZnodes()
 }
 
 func (t *truth) showsUptime(n node) bool { return t.isServer(n) && t.HasZooKeeperUptime }

@@ -59,6 +59,9 @@ func (l *life) checkFaults(said report) {
 		if f.isHidden && l.truth.isDenied(f.alerts[0]) {
 			continue
 		}
+		if l.truth.isBeyondSetup(f.alerts[0]) || f.isHidden && l.truth.isOutageUnseen() {
+			continue
+		}
 		fires := said.firesAny(f.alerts)
 		// A fault that has been reported does not notify again while it is absent.
 		f.hasFired = f.hasFired || fires

@@ -3,6 +3,8 @@ package lives
 import (
 	"slices"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 
 // partitionState is what a repair may change about a partition.
@@ -64,8 +66,8 @@ func (r *repair) checkTargets() {
 				leader.CutFrom = nil
 				b.CutFrom = nil
 			}
-			// Somebody who is warned of a throttle lifts it.
-			if r.mentions("throttle is already set") {
+			// Somebody who is warned of a throttle lifts it. So does whoever watches the copy, if evenkeel may not read the rate.
+			if r.mentions("throttle is already set") || r.ACLs != simulation.AllACLs {
 				b.HasThrottleRate = false
 				r.truth.reconfigured = time.Now()
 			}

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 
 const (
@@ -30,7 +32,11 @@ func (l *life) checkLastMessage(s series, value float64) {
 func (l *life) checkIdleNote(said report) {
 	isNoted := slices.ContainsFunc(said.problems, func(p api.Problem) bool { return p.Title == idleNote })
 	hadTraffic := false
-	isIdle := !l.truth.isObstructed()
+	// No response shows whether a partition without a readable leader has got messages.
+	isUnread := func(p *partition) bool {
+		return p.Topic.Name != cluster.OffsetsTopic && !l.truth.isReadable(p, simulation.ListOffsets)
+	}
+	isIdle := !l.truth.isObstructed() && !slices.ContainsFunc(slices.Collect(l.truth.Partitions()), isUnread)
 	for name, known := range l.truth.traffic {
 		isIdle = isIdle && time.Since(known.noticed) > idleTime+slack && !l.truth.isHidden(name)
 		if known.topic == nil || known.seen.IsZero() {

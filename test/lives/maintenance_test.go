@@ -303,7 +303,7 @@ func (l *life) checkMaintenance() {
 			l.violate("a maintenance ends early", "node %s is held, or has not restarted and caught up", name)
 		case isListed && a.until.Equal(a.since):
 			l.violate("a maintenance does not end", "a command has ended that of node %s", name)
-		case isListed && !a.ended.IsZero() && time.Since(a.ended) > slack:
+		case isListed && !a.ended.IsZero() && time.Since(a.ended) > slack && l.truth.showsReplicas():
 			l.violate("a maintenance does not end", "node %s has restarted, and is in sync", name)
 		}
 	}

@@ -53,9 +53,9 @@ func stalling(matches func(l *life, broker int32, link cluster.Link) bool) actio
 		if !l.endMeasurement(m) || len(links) == 0 {
 			return
 		}
-		showsStall := l.truth.spansTwoPolls(a.duration("STALL"))
+		showsStall := l.truth.spansTwoPolls(a.duration("STALL")) && l.truth.showsReplicas()
 		// Once KRaft controllers have taken over, the znodes are only a delayed copy, which evenkeel does not read.
-		showsShrink := shrinks && !l.Controllers.Exists()
+		showsShrink := shrinks && l.truth.readsZnodes()
 		for _, b := range l.Brokers {
 			leaders, replicas := followedBy(b, partitions)
 			m.expect(brokerSeries(stallsTotal, b), leaders*oneIf(showsStall), leaders)

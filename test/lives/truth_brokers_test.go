@@ -75,7 +75,8 @@ func (t *truth) observeRestarts(b *broker, known *brokerTruth) {
 // isRemembered reports whether a broker has been up for a poll since evenkeel last lost its state file. Otherwise
 // evenkeel may not know its rack.
 func (t *truth) isRemembered(b *broker) bool {
-	return t.brokers[b].served.Sub(t.stateLost) > t.settings.interval
+	known := t.brokers[b]
+	return known != nil && known.served.Sub(t.stateLost) > t.settings.interval
 }
 
 // observeService notes when a broker serves clients. evenkeel promises a new connection in every poll only to brokers
@@ -121,7 +122,8 @@ func (t *truth) observeManyDown() {
 	for id, n := range replicas {
 		hasItsShare := 2*n*len(replicas) >= total
 		b := t.Brokers[id]
-		if hasItsShare && !b.IsRegistered && !t.mayBeAnnounced(node{broker: b}) {
+		isKnown := t.showsReplicas() || t.isRemembered(b)
+		if hasItsShare && isKnown && !b.IsRegistered && !t.mayBeAnnounced(node{broker: b}) {
 			down = append(down, b)
 		}
 	}

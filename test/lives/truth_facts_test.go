@@ -101,6 +101,8 @@ func (t *truth) noteControllers() {
 	f := t.facts
 	// While the request that brokers forward to a KRaft controller hangs, the responses are those of a lost quorum.
 	looksLost := t.Controllers.Exists() && errors.Is(t.Failures[simulation.Reassignments].Err, simulation.ErrHangs)
+	// Without zookeeper.servers, nothing shows that KRaft controllers have taken over from a controller that needs ZooKeeper.
+	looksLost = looksLost || t.waitsForZooKeeper() || t.zooKeeperWait.mayGoOn || t.hidesOldController()
 	f.note(!t.HasController() || looksLost, cluster.ClaimNoController, "")
 	f.note(!t.isControlled(), lacksQuorum, "")
 	for i, v := range t.Controllers.Voters {
@@ -196,7 +198,11 @@ func (t *truth) noteFollower(p *partition, b *broker) {
 	isStuck := isHindered || isThrottled || b.DiskOf(p).HasFailed || !t.HasController()
 	f.noteBroker(true, cluster.ClaimOutOfSync, b)
 	f.noteBroker(isThrottled || t.hasUnreadConfigs(), cluster.ClaimThrottled, b)
-	f.noteBroker(isHindered, cannotFetch, b)
+	// Only the broker configs have the rate that tells a throttled follower from one that cannot fetch.
+	isRateHidden := isThrottled && t.ACLs != simulation.AllACLs
+	// Without the list of reassignments, a new replica that is still copying looks the same too.
+	isMoveHidden := isNew && !t.showsReassignments()
+	f.noteBroker(isHindered || isRateHidden || isMoveHidden, cannotFetch, b)
 	f.noteBroker(isStuck, cluster.ClaimStuck, b)
 	f.noteBroker(!isStuck, cluster.ClaimCatchingUp, b)
 	f.noteBroker(t.IsCut(p, b), lostFollowers, t.Brokers[p.Leader])

@@ -60,6 +60,10 @@ func (t *truth) mustForeseeLoss(g *group, known *groupTruth) bool {
 	if known.provenWait <= t.excusedWait(g, known) || t.fails(nil, simulation.DescribeConfigs) {
 		return false
 	}
+	// Kafka 0.9 has the retention only in ZooKeeper.
+	if !t.Identity.Configs && !t.readsZnodes() {
+		return false
+	}
 	// A forecast needs the speed of the group in the last polls.
 	if !t.hasSeenOutage(g, known) || time.Since(t.reconfigured) <= statusTime {
 		return false

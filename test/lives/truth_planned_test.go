@@ -132,7 +132,7 @@ func (t *truth) sees(n node) bool {
 	case t.isServer(n):
 		return t.IsZooKeeperConfigured && t.UsesZooKeeper()
 	default:
-		return t.Identity.Quorum && !t.fails(nil, simulation.DescribeQuorum) && !t.Denied[simulation.Describe]
+		return t.Identity.Quorum && !t.fails(nil, simulation.DescribeQuorum) && !t.DeniesDescribe()
 	}
 }
 

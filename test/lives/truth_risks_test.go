@@ -52,6 +52,8 @@ func (t *truth) observeRisks() {
 
 func (t *truth) observeLayout(p *simulation.Partition) {
 	if p.IsMoving() {
+		// Without the list of reassignments, a move that adds no replica looks like the final layout.
+		t.allow(len(p.Adding) == 0 && !t.showsReassignments(), brokerLoss, rackLoss)
 		return
 	}
 	racks := map[string]bool{}
@@ -62,9 +64,11 @@ func (t *truth) observeLayout(p *simulation.Partition) {
 			brokers++
 		}
 	}
+	// Without the list of reassignments, several replicas may be the old and the new ones of a move.
+	isSettled := t.showsReassignments() || len(p.Replicas) == 1
 	losesBroker := t.failsWithout(p, func(b *broker) bool { return b.ID == p.Replicas[0] })
 	t.allow(losesBroker, brokerLoss)
-	if losesBroker && brokers > 1 {
+	if losesBroker && brokers > 1 && isSettled {
 		t.demandRisk(settingsAge, "a partition needs each of its brokers in "+p.Topic.Name, 30*time.Minute, brokerLoss)
 	}
 	hasUnknownRack := slices.ContainsFunc(p.Replicas, func(id int32) bool {
@@ -74,7 +78,7 @@ func (t *truth) observeLayout(p *simulation.Partition) {
 		losesRack := !losesBroker && t.failsWithout(p, func(b *broker) bool { return b.Rack == rack })
 		t.allow(losesRack, rackLoss)
 		// Kafka 0.9 has no racks.
-		if losesRack && len(racks) > 1 && t.Identity.Configs && !hasUnknownRack {
+		if losesRack && len(racks) > 1 && t.Identity.Configs && !hasUnknownRack && isSettled {
 			t.demandRisk(settingsAge, "a partition needs a rack in "+p.Topic.Name, 30*time.Minute, rackLoss)
 		}
 	}

@@ -38,19 +38,29 @@ func (t *truth) observeFailures() {
 }
 
 // isStatusReadable reports whether any source has the brokers and partitions: ZooKeeper, or with KRaft controllers
-// one broker that returns metadata and lets the controller confirm it.
+// or without zookeeper.servers one broker that returns metadata. The request to the controller may be denied, but must
+// not fail.
 func (t *truth) isStatusReadable() bool {
 	for _, request := range []simulation.Request{simulation.BrokerZnodes, simulation.TopicZnodes} {
-		if _, fails := t.Failures[request]; fails && t.UsesZooKeeper() {
+		if _, fails := t.Failures[request]; fails && t.UsesZooKeeper() && t.IsZooKeeperConfigured {
 			return false
 		}
 	}
-	return slices.ContainsFunc(t.Brokers, func(b *broker) bool {
-		if t.Controllers.Exists() && (t.Fails(b, simulation.Metadata) || t.Fails(b, simulation.Reassignments)) {
-			return false
-		}
-		return b.IsReachable()
-	})
+	if t.readsZnodes() {
+		return slices.ContainsFunc(t.Brokers, (*broker).IsReachable)
+	}
+	// Without KRaft controllers, no other broker can answer for the controller.
+	if t.Identity.Reassignments && !t.Controllers.Exists() && !t.DeniesDescribe() {
+		return t.returnsStatus(t.ControllerBroker())
+	}
+	return slices.ContainsFunc(t.Brokers, t.returnsStatus)
+}
+
+func (t *truth) returnsStatus(b *broker) bool {
+	if b.Identity.Reassignments && t.HasFailure(b, simulation.Reassignments) {
+		return false
+	}
+	return b.IsReachable() && !t.HasFailure(b, simulation.Metadata)
 }
 
 // fails reports whether one of some requests fails at a broker, or has only just stopped failing. A nil broker stands
@@ -78,7 +88,7 @@ func (t *truth) hides(alert string) bool {
 	if needsBroker && b.IsRegistered && !b.IsReachable() {
 		return true
 	}
-	return t.isHidden(subjectOf(alert)) || t.fails(b, neededRequests[alertName(alert)]...)
+	return t.isBeyondSetup(alert) || t.isHidden(subjectOf(alert)) || t.fails(b, neededRequests[alertName(alert)]...)
 }
 
 // hidesRepairs reports whether evenkeel cannot read all that it needs to find risks and to plan their repair.

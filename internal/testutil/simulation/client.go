@@ -73,7 +73,7 @@ var (
 // DeniedRequests returns the requests that fail because evenkeel may not describe the cluster.
 func (c *Cluster) DeniedRequests() []Request {
 	switch {
-	case !c.Denied[Describe]:
+	case !c.DeniesDescribe():
 		return nil
 	case cluster.OlderRelease(c.Identity.Release, "2.1"):
 		return []Request{ListGroups}
@@ -81,9 +81,6 @@ func (c *Cluster) DeniedRequests() []Request {
 		return []Request{Reassignments, DescribeQuorum, DescribeLogDirs}
 	}
 }
-
-// Denies reports whether an ACL denies a resource.
-func (c *Cluster) Denies(kind, name string) bool { return c.Denied[Resource{kind, name}] }
 
 // denied returns the sorted names of the denied resources of a kind.
 func (c *Cluster) denied(kind string) (names []string) {
@@ -193,7 +190,7 @@ func request[T any](ctx context.Context, c *client, n kafka.Node, kind Request, 
 		if err != nil {
 			return none, err
 		}
-		if c.hasFailure(b, kind) {
+		if c.HasFailure(b, kind) {
 			return none, c.Failures[kind].Err
 		}
 		if slices.Contains(c.DeniedRequests(), kind) {
@@ -214,10 +211,11 @@ func (c *Cluster) deny(kind Request) error {
 
 // Fails reports whether the requests of a kind fail or are denied at a broker.
 func (c *Cluster) Fails(b *Broker, kind Request) bool {
-	return c.hasFailure(b, kind) || slices.Contains(c.DeniedRequests(), kind)
+	return c.HasFailure(b, kind) || slices.Contains(c.DeniedRequests(), kind)
 }
 
-func (c *Cluster) hasFailure(b *Broker, kind Request) bool {
+// HasFailure reports whether the requests of a kind hang or break at a broker.
+func (c *Cluster) HasFailure(b *Broker, kind Request) bool {
 	failure, fails := c.Failures[kind]
 	if !fails {
 		return false

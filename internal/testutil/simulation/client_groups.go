@@ -48,7 +48,7 @@ func (c *client) ListGroups(ctx context.Context, n kafka.Node) ([]kafka.ListedGr
 			}
 		}
 		for _, name := range c.denied("group") {
-			if c.Groups[name] == nil && c.coordinates(b, c.OffsetsPartition(name)) == nil {
+			if c.Groups[name] == nil && c.ACLs.allow(Resource{"group", name}) && c.coordinates(b, c.OffsetsPartition(name)) == nil {
 				listed = append(listed, kafka.ListedGroup{Name: name})
 			}
 		}

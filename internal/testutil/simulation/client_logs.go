@@ -16,6 +16,8 @@ import (
 func (c *Cluster) ledBy(b *Broker, topic string, id int32) (*Partition, error) {
 	p := c.Partition(topic, id)
 	switch {
+	case !c.ACLs.allow(Resource{"topic", topic}):
+		return nil, sarama.ErrTopicAuthorizationFailed
 	case p == nil:
 		return nil, kafka.ErrUnknownTopic
 	case !c.leads(b, p):

@@ -210,6 +210,9 @@ func (c *client) Quorum(ctx context.Context, n kafka.Node) (*cluster.Quorum, err
 
 func (c *client) BrokerConfigs(ctx context.Context, n kafka.Node, _ ...string) (map[string]string, error) {
 	return request(ctx, c, n, DescribeConfigs, func(b *Broker) (map[string]string, error) {
+		if c.ACLs != AllACLs {
+			return nil, sarama.ErrClusterAuthorizationFailed
+		}
 		settings := map[string]string{
 			"offsets.retention.minutes":        fmt.Sprint(int(c.OffsetsRetention.Minutes())),
 			"auto.leader.rebalance.enable":     "false",
@@ -238,7 +241,9 @@ func (c *client) TopicConfigs(
 ) (map[string]map[string]string, map[string]error, error) {
 	refused := map[string]error{}
 	settings, err := request(ctx, c, n, DescribeConfigs, func(b *Broker) (map[string]map[string]string, error) {
-		if c.lacksZooKeeper(b) {
+		// A broker checks the ACLs before it reads ZooKeeper.
+		isAllowed := func(name string) bool { return !c.Denies("config", name) }
+		if c.lacksZooKeeper(b) && slices.ContainsFunc(topics, isAllowed) {
 			c.blockThread()
 			return nil, ErrHangs
 		}

@@ -24,7 +24,7 @@ func (c *client) NamedController(ctx context.Context, n kafka.Node) (int32, erro
 func (c *client) ReadZooKeeper(ctx context.Context, n kafka.Node, topic string) error {
 	sent := time.Now()
 	b, err := request(ctx, c, n, "", func(b *Broker) (*Broker, error) {
-		if c.lacksZooKeeper(b) && !c.Denies("config", topic) {
+		if c.lacksZooKeeper(b) && !c.Denies("config", topic) && !c.HasFailure(b, DescribeConfigs) {
 			c.blockThread()
 		}
 		return b, nil
@@ -58,7 +58,7 @@ func (c *client) readZnode(b *Broker, topic string, sent time.Time) error {
 		return io.EOF
 	case b.isFrozen, b.IsCutOff:
 		return ErrHangs
-	case c.hasFailure(b, DescribeConfigs):
+	case c.HasFailure(b, DescribeConfigs):
 		return c.Failures[DescribeConfigs].Err
 	case c.Denies("config", topic):
 		return sarama.ErrTopicAuthorizationFailed

@@ -67,6 +67,7 @@ type Cluster struct {
 	Latency  time.Duration
 	Network  Network
 	Failures map[Request]Failure
+	ACLs     ACLs
 	// Denied contains what ACLs keep from evenkeel.
 	Denied map[Resource]bool
 	// ElectionRequested is when a client last tried to elect leaders.

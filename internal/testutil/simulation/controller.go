@@ -25,6 +25,9 @@ func (c *Cluster) HasController() bool {
 	return c.HasQuorum()
 }
 
+// ControllerBroker returns the broker that is the controller, unless there are KRaft controllers.
+func (c *Cluster) ControllerBroker() *Broker { return c.Brokers[c.controller] }
+
 // control does what the quorum, the controller and the leaders do. It never elects a leader from outside the ISR.
 func (c *Cluster) control() {
 	c.ZooKeeper.electLeader()

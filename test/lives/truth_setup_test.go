@@ -1,0 +1,248 @@
+package lives
+
+import (
+	"errors"
+	"iter"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
+)
+
+// omitsZooKeeper reports whether brokers use ZooKeeper, and evenkeel does not connect to it.
+func (t *truth) omitsZooKeeper() bool { return t.UsesZooKeeper() && !t.IsZooKeeperConfigured }
+
+// readsZnodes reports whether evenkeel gets brokers and partitions from ZooKeeper, where Kafka's ACLs hide nothing.
+func (t *truth) readsZnodes() bool { return t.IsZooKeeperConfigured && !t.Controllers.Exists() }
+
+// lists reports whether any response contains a topic.
+func (t *truth) lists(topic *topic) bool { return t.readsZnodes() || !t.Denies("topic", topic.Name) }
+
+// Partitions yields only the partitions that evenkeel can know of. Cluster.Partitions also yields the hidden ones.
+func (t *truth) Partitions() iter.Seq[*partition] {
+	return func(yield func(*partition) bool) {
+		for p := range t.Cluster.Partitions() {
+			if t.lists(p.Topic) && !yield(p) {
+				return
+			}
+		}
+	}
+}
+
+// hasReadableConfigs reports whether evenkeel may ask the brokers for the configs of any topic.
+func (t *truth) hasReadableConfigs() bool {
+	for name := range t.Topics {
+		if !t.Denies("topic", name) && !t.Denies("config", name) && name != t.settings.excludedTopic {
+			return t.Identity.Configs
+		}
+	}
+	return false
+}
+
+// showsZooKeeperLoss reports whether any request would show that ZooKeeper has no quorum.
+func (t *truth) showsZooKeeperLoss() bool {
+	if t.IsZooKeeperConfigured {
+		return true
+	}
+	// A request that breaks shows nothing about ZooKeeper.
+	failure, fails := t.Failures[simulation.DescribeConfigs]
+	if fails && !errors.Is(failure.Err, simulation.ErrHangs) {
+		return false
+	}
+	return t.hasReadableConfigs()
+}
+
+// canConfirm reports whether evenkeel has any means to confirm that a controller is active.
+func (t *truth) canConfirm() bool {
+	switch {
+	case t.readsZnodes():
+		return true
+	case t.DeniesDescribe(), !t.Identity.Reassignments:
+		return false
+	default:
+		return t.Controllers.Exists() || t.hasReadableConfigs()
+	}
+}
+
+// canApprove reports whether evenkeel can read all that a restart approval needs: the confirmation, the
+// min.insync.replicas of all topics, and during a migration the ZooKeeper servers.
+func (t *truth) canApprove() bool {
+	if t.hasBegunMigration() && !t.IsZooKeeperConfigured {
+		return false
+	}
+	return t.canConfirm() && t.ACLs == simulation.AllACLs
+}
+
+// hasBegunMigration reports whether a migration is running, or any broker is prepared for it.
+func (t *truth) hasBegunMigration() bool {
+	return t.IsMigrating || slices.ContainsFunc(t.Brokers, func(b *broker) bool { return b.Identity.IsMigrating })
+}
+
+// revocationPeriod is how long evenkeel warns of data that it could read before.
+const revocationPeriod = 7 * 24 * time.Hour
+
+func (t *truth) observeSetup() {
+	t.unconfirmedSince = since(t.unconfirmedSince, !t.canConfirm() || !t.HasQuorum())
+	if t.canConfirm() {
+		t.confirmable = time.Now()
+	}
+	// A migration takes away ZooKeeper's confirmation, which warns like a revoked permission.
+	t.allow(t.DeniesDescribe() && !t.canConfirm() && time.Since(t.confirmable) < revocationPeriod, "EvenkeelCollectorFailing")
+	// Elections need the confirmation. Without zookeeper.servers, that includes the configs of a topic.
+	failsToConfirm := t.omitsZooKeeper() && t.fails(nil, simulation.DescribeConfigs) && !t.showsZooKeeperLoss()
+	t.allow(t.settings.mode == "auto" && (!t.canConfirm() || failsToConfirm), "EvenkeelDegraded")
+	if t.omitsZooKeeper() && !t.ZooKeeper.HasMajority() && !t.showsZooKeeperLoss() {
+		t.unseenOutage = time.Now()
+	}
+	t.allow(t.hidesOldController(), "KafkaNoController")
+	t.observeZooKeeperWait()
+}
+
+// hidesOldController reports whether evenkeel cannot ask the broker that is still the controller. Brokers that are
+// prepared for a migration do not answer for it, just as if KRaft controllers had lost their quorum.
+func (t *truth) hidesOldController() bool {
+	isPrepared := t.omitsZooKeeper() && t.hasBegunMigration() && !t.Controllers.Exists()
+	return isPrepared && !t.returnsStatus(t.ControllerBroker())
+}
+
+// isOutageUnseen reports whether ZooKeeper has no quorum, or has only just regained it, while all responses look as
+// usual. The metadata stands still, and evenkeel cannot know that it has to admit this.
+func (t *truth) isOutageUnseen() bool {
+	isSilent := func(b *broker) bool { return b.IsRegistered && !b.IsReachable() }
+	return time.Since(t.unseenOutage) <= slack && !slices.ContainsFunc(t.Brokers, isSilent)
+}
+
+// zooKeeperWait is the last period in which no broker answered the requests that read ZooKeeper. Brokers close the
+// connection of a waiting request after ten minutes, and evenkeel must not block more threads. So it cannot learn of a
+// later recovery until it is restarted, or until a leader or a topic changes.
+type zooKeeperWait struct {
+	began time.Time
+	ended time.Time
+	// leaders contains since when each partition had its leader at the end of the wait.
+	leaders map[*partition]time.Time
+	// mayGoOn is true if evenkeel cannot know that the wait has ended, and twinMayGoOn is the same for its twin.
+	mayGoOn     bool
+	twinMayGoOn bool
+}
+
+func (t *truth) observeZooKeeperWait() {
+	w := &t.zooKeeperWait
+	wasWaiting := !w.began.IsZero()
+	if wasWaiting {
+		w.ended = time.Now()
+		isLong := time.Since(w.began) >= simulation.MaxIdleTime
+		w.mayGoOn = w.mayGoOn || isLong
+		w.twinMayGoOn = w.twinMayGoOn || isLong
+	}
+	isWaiting := t.waitsForZooKeeper()
+	w.began = since(w.began, isWaiting)
+	switch {
+	case isWaiting:
+		w.leaders = t.leaderTimes()
+	case !w.twinMayGoOn:
+	case !t.omitsZooKeeper(), t.hasChangeFromZooKeeper():
+		w.mayGoOn = false
+		w.twinMayGoOn = false
+	case t.restarted.After(w.ended):
+		w.mayGoOn = false
+	}
+	if isWaiting || w.mayGoOn {
+		t.obstruct()
+		t.allow(true, "ZooKeeperQuorumLost", "KafkaNoController", "KafkaStatusUnknown", "EvenkeelCollectorFailing")
+	}
+}
+
+// waitsForZooKeeper reports whether no broker answers a request that reads ZooKeeper. If they all hang on
+// DescribeConfigs, the responses are those of an outage.
+func (t *truth) waitsForZooKeeper() bool {
+	if !t.omitsZooKeeper() || !t.Identity.Configs || t.ACLs == simulation.ExporterACLs {
+		return false
+	}
+	if !t.ZooKeeper.HasMajority() {
+		return true
+	}
+	failure := t.Failures[simulation.DescribeConfigs]
+	answers := func(b *broker) bool {
+		return b.IsReachable() && b.UsesZooKeeper() && !t.Fails(b, simulation.DescribeConfigs)
+	}
+	return errors.Is(failure.Err, simulation.ErrHangs) && !slices.ContainsFunc(t.Brokers, answers)
+}
+
+// hasChangeFromZooKeeper reports whether a leader or a topic has changed since the wait. That shows nothing during a
+// migration, because KRaft controllers may have taken over, and do not need ZooKeeper for it.
+func (t *truth) hasChangeFromZooKeeper() bool {
+	return !t.hasBegunMigration() && !maps.Equal(t.zooKeeperWait.leaders, t.leaderTimes())
+}
+
+func (t *truth) leaderTimes() map[*partition]time.Time {
+	times := map[*partition]time.Time{}
+	for p := range t.Partitions() {
+		if p.Topic.Name != t.settings.excludedTopic {
+			times[p] = p.LeaderSince()
+		}
+	}
+	return times
+}
+
+// hasUnexplainedCopy reports whether a broker is copying a new replica while evenkeel cannot list reassignments. The
+// responses are then those for a follower that lags.
+func (t *truth) hasUnexplainedCopy(b *broker) bool {
+	for p := range t.Partitions() {
+		if slices.Contains(p.Adding, b.ID) && !t.showsReassignments() {
+			return true
+		}
+	}
+	return false
+}
+
+func (t *truth) showsReassignments() bool {
+	return t.readsZnodes() || t.Identity.Reassignments && !t.DeniesDescribe()
+}
+
+// noteRecreation lets a new topic look like the truncated old one if no poll can have fallen between them. Kafka 0.9
+// has no topic IDs, so only the znodes tell them apart.
+func (t *truth) noteRecreation(name string) {
+	hasIdentity := t.readsZnodes() || t.Identity.DescribesCluster
+	isUnseen := time.Since(t.deleted[name]) <= t.settings.interval || t.isObstructed()
+	old := t.lastDeleted[name]
+	if old == nil || hasIdentity || !isUnseen {
+		return
+	}
+	t.electedUnclean = time.Now()
+	for _, p := range old.Partitions {
+		t.truncations = append(t.truncations, truncation{partition: p, end: p.End})
+	}
+}
+
+// showsMetric reports whether the responses contain the value of a metric.
+func (t *truth) showsMetric(name string) bool {
+	switch {
+	case name == "kafka_reassigning_partitions":
+		return t.showsReassignments()
+	case slices.Contains(replicaMetrics, name):
+		return t.showsReplicas()
+	default:
+		return true
+	}
+}
+
+// showsReplicas reports whether any response has the replicas and ISRs. Kafka 0.9 leaves dead replicas out of both.
+func (t *truth) showsReplicas() bool { return t.readsZnodes() || t.Identity.HasAssignment }
+
+// replicaMetrics are absent without the replicas and ISRs.
+var replicaMetrics = []string{
+	"kafka_partitions", "kafka_offline_partitions", "kafka_broker_leaders", "kafka_topic_partition_replicas", "kafka_topic_partition_in_sync_replica",
+}
+
+// replicaAlerts need the replicas or the ISRs.
+var replicaAlerts = []string{underMinISR, "KafkaUnderReplicated", isrFlapping, imbalanced, "KafkaUncleanElection", brokerLoss, rackLoss, unclean}
+
+// isBeyondSetup reports whether no response can show what an alert needs, for as long as the set-up stays as it is.
+func (t *truth) isBeyondSetup(alert string) bool {
+	if alertName(alert) == throttled {
+		// The rate is in the broker configs.
+		return t.ACLs != simulation.AllACLs || !t.showsReplicas()
+	}
+	return !t.showsReplicas() && slices.Contains(replicaAlerts, alertName(alert))
+}
