@@ -37,7 +37,12 @@ func (c *Counters) observeLastCopies(s *cluster.Snapshot, metadata *cluster.Topi
 
 func addDownReplicas(copies cluster.LastCopies, s *cluster.Snapshot, t *cluster.Topic, partition int32) {
 	p := t.Partition(partition)
-	for _, broker := range p.Replicas {
+	replicas := p.Replicas
+	// If the metadata has only leaders, any broker may have a replica.
+	if p.State == cluster.StateLeader {
+		replicas = cluster.BrokerIDs(s, func(b *cluster.Broker) bool { return !s.IsDecommissioned(b) })
+	}
+	for _, broker := range replicas {
 		i, isListed := slices.BinarySearch(copies[broker], t.Name)
 		if !isListed && mayBeDown(s, p, broker) {
 			copies[broker] = slices.Insert(copies[broker], i, t.Name)
