@@ -103,7 +103,7 @@ func (t *truth) observeDenials() {
 	}
 	// A denied config is requested again only when it is due.
 	if time.Since(t.configsDenied) < settingsAge {
-		t.allow(true, "EvenkeelCollectorFailing")
+		t.allow(t.settings.minISR == 0, "EvenkeelCollectorFailing")
 		t.failed[failedRequest{request: simulation.DescribeConfigs}] = time.Now()
 	}
 }
@@ -139,6 +139,9 @@ func (l *life) reportWithoutDenials() report {
 
 // isDenied reports whether an ACL hides something that an alert needs.
 func (t *truth) isDenied(alert string) bool {
+	if t.isDeclared(alert) {
+		return false
+	}
 	needed := slices.Clone(neededRequests[alertName(alert)])
 	if t.groups[subjectOf(alert)] != nil {
 		needed = append(needed, simulation.ListGroups)

@@ -45,6 +45,8 @@ type settings struct {
 	alertsOnRisks bool
 	disabledAlert string
 	override      override
+	// minISR is kafka.min_insync_replicas, or 0 if that is not set.
+	minISR int
 	// rulesFolder contains rule files that replace the built-in rules, unless it is empty.
 	rulesFolder string
 	// isPaused is true during a pause without an end, and pausedUntil is the end of any other.
@@ -137,6 +139,14 @@ func (s *settings) overrides() string {
 	return strings.Join(entries, ", ")
 }
 
+// kafkaKeys returns the keys of the kafka section, apart from the addresses.
+func (s *settings) kafkaKeys() []string {
+	if s.minISR == 0 {
+		return nil
+	}
+	return []string{fmt.Sprint("min_insync_replicas: ", s.minISR)}
+}
+
 // ruleFiles returns the entries of alerts.rule_files.
 func (s *settings) ruleFiles() string {
 	if s.rulesFolder == "" {
@@ -204,7 +214,7 @@ func (i *instance) load() (*config.Config, error) {
 	if i != i.life.evenkeel {
 		s.mode = "off"
 	}
-	return config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, i.stateFile(), s.overrides(), s.ruleFiles(), i.life.Addresses(), s.interval,
+	return config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, i.stateFile(), s.overrides(), s.ruleFiles(), i.life.Addresses(s.kafkaKeys()...), s.interval,
 		s.excludedTopic, s.traffic,
 		s.excludedGroup, s.quietGroup, s.watchedGroup, s.objective, s.mode, settle))
 }

@@ -1,6 +1,7 @@
 package lives
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -16,6 +17,7 @@ const (
 	withoutZooKeeper = "set up evenkeel without zookeeper.servers"
 	withExporterACLs = "set up evenkeel with the ACLs of kafka_exporter"
 	withTeamACLs     = "set up evenkeel with the ACLs of a team"
+	withMinISR       = "set up evenkeel with kafka.min_insync_replicas"
 )
 
 // maxBlockedThreads is how many request threads an instance may block while ZooKeeper has no quorum.
@@ -25,6 +27,7 @@ var setupSteps = []step{
 	{text: withoutZooKeeper, do: func(*life, arguments) {}},
 	{text: withExporterACLs, do: func(*life, arguments) {}},
 	{text: withTeamACLs, do: func(*life, arguments) {}},
+	{text: withMinISR, do: func(*life, arguments) {}},
 }
 
 // addSetup chooses the configuration and the ACLs of a life, and leaves its other steps as they are.
@@ -53,6 +56,9 @@ func addSetup(seed uint64, s script) []string {
 	if len(setup) > 0 && seed%plannedEach != 1 && random.IntN(2) == 0 {
 		setup = append(setup, "set the rebalancer to off")
 	}
+	if acls == withExporterACLs && random.IntN(2) == 0 {
+		setup = slices.Insert(setup, 0, withMinISR)
+	}
 	return slices.Concat(setup, s.steps)
 }
 
@@ -71,9 +77,20 @@ func (l *life) setUp(steps []string) {
 	if slices.Contains(steps, withTeamACLs) {
 		l.ACLs = simulation.TeamACLs
 	}
+	if slices.Contains(steps, withMinISR) {
+		l.settings.minISR = 2
+		l.keepDeclaredMinISR()
+	}
 	// Without the full set-up, alerts may have a cause from the start.
 	if l.ACLs != simulation.AllACLs || l.truth.omitsZooKeeper() {
 		l.truth.observe()
+	}
+}
+
+// keepDeclaredMinISR keeps kafka.min_insync_replicas true for all topics, whatever a step has set.
+func (l *life) keepDeclaredMinISR() {
+	for _, t := range l.Topics {
+		t.MinISR = cmp.Or(l.settings.minISR, t.MinISR)
 	}
 }
 

@@ -215,6 +215,9 @@ func (t *truth) noteRecreation(name string) {
 	}
 }
 
+// isDeclared reports whether kafka.min_insync_replicas replaces all the configs that an alert needs.
+func (t *truth) isDeclared(alert string) bool { return alert == underMinISR && t.settings.minISR > 0 }
+
 // showsMetric reports whether the responses contain the value of a metric.
 func (t *truth) showsMetric(name string) bool {
 	switch {

@@ -34,6 +34,9 @@ type failedRequest struct {
 func (t *truth) observeFailures() {
 	for request, failure := range t.Failures {
 		t.failed[failedRequest{request, failure.Broker}] = time.Now()
+		if request == simulation.DescribeConfigs {
+			t.configsFailed = time.Now()
+		}
 	}
 }
 
@@ -87,6 +90,10 @@ func (t *truth) hides(alert string) bool {
 	needsBroker := alertName(alert) == "KafkaBrokerNotReady" || alertName(alert) == brokerSlow
 	if needsBroker && b.IsRegistered && !b.IsReachable() {
 		return true
+	}
+	if t.isDeclared(alert) {
+		// The declared value only applies once a broker has denied the request.
+		return t.isObstructed() || time.Since(t.configsFailed) <= slack
 	}
 	return t.isBeyondSetup(alert) || t.isHidden(subjectOf(alert)) || t.fails(b, neededRequests[alertName(alert)]...)
 }

@@ -21,8 +21,10 @@ import (
 const bootstrap = "kafka:9092"
 
 // Addresses returns the keys of a cluster in evenkeel's configuration that lead to this one, in one line of YAML.
-func (c *Cluster) Addresses() string {
-	keys := fmt.Sprintf("kafka: {brokers: [%q]}", bootstrap)
+// It adds kafkaKeys to the kafka section.
+func (c *Cluster) Addresses(kafkaKeys ...string) string {
+	kafkaKeys = append([]string{fmt.Sprintf("brokers: [%q]", bootstrap)}, kafkaKeys...)
+	keys := "kafka: {" + strings.Join(kafkaKeys, ", ") + "}"
 	if c.IsZooKeeperConfigured {
 		keys += ", zookeeper: {servers: ['" + strings.Join(ZooKeeperServers, "', '") + "']}"
 	}
