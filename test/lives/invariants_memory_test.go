@@ -124,7 +124,10 @@ type visit struct {
 func (w *heapWalk) walk(v reflect.Value, path string) {
 	switch v.Kind() {
 	case reflect.String:
-		w.strings[v.String()] = path
+		// evenkeel keeps one name for which it has the permission, to find out whether ACLs hide all groups.
+		if !strings.HasSuffix(path, ".groups.hidden.lastDeleted") {
+			w.strings[v.String()] = path
+		}
 	case reflect.Interface:
 		w.walk(v.Elem(), path)
 	case reflect.Pointer:
