@@ -46,8 +46,11 @@ type expectedGroup struct {
 func (p *Reader) FindHidden(ctx context.Context, r *round.Round) {
 	groups, ok := r.Groups.Get()
 	// Before Kafka 2.1, brokers list all groups or deny the request.
-	listsAll := r.Mode == cluster.ModeZooKeeper && r.IsOlderThan("2.1")
-	if !ok || listsAll {
+	if r.Mode == cluster.ModeZooKeeper && r.IsOlderThan("2.1") {
+		clear(p.hidden.expected)
+		return
+	}
+	if !ok {
 		return
 	}
 	h := &p.hidden
