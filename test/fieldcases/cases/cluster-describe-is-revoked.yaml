@@ -10,7 +10,7 @@ then:
     every: 15s
     status: warning
     alerts: [EvenkeelCollectorFailing]
-    says: [no longer authorized]
+    says: [can no longer check]
     never_says: [cannot read]
     expect:
       kafka_offline_partitions: 0

@@ -38,7 +38,7 @@ func checkUnconfirmed(d *detect.Detector) {
 		p.Severity = cluster.SeverityWarning
 		p.Alert = alert.CollectorFailing.Name
 		p.Subject = "isr"
-		p.Text = "evenkeel is no longer authorized to check the controller"
+		p.Text = "evenkeel can no longer check the controller"
 		p.SetCause(denial.Reason, denial.Err)
 		addReadFailure(d, p)
 		return
