@@ -71,6 +71,14 @@ func (o *oneFlag) setZooKeeper(runs bool) {
 	})
 }
 
+func (o *oneFlag) setConfigsDenied(isDenied bool) {
+	o.change(func() {
+		for topic := range o.Topics {
+			o.Denied[simulation.Resource{Kind: "config", Name: topic}] = isDenied
+		}
+	})
+}
+
 func (o *oneFlag) snapshot() *cluster.Snapshot {
 	published, _ := o.e.currentWatchers()[0].Current(time.Now())
 	return published.Snapshot
@@ -303,5 +311,33 @@ func TestZooKeeperOutageStaysUntilAnAnswer(t *testing.T) {
 		if hasEnded := s.Problem(cluster.KeyZooKeeperAccess) == nil; hasEnded != c.Works {
 			t.Errorf("poll %d: got %v", i, s.Problems)
 		}
+	}
+}
+
+// No broker can confirm ZooKeeper to a user with kafka_exporter's ACLs, so a timeout must not wait for that.
+func TestTimeoutOfDeniedTopicConfigs(t *testing.T) {
+	for _, brokers := range []int{1, 3} {
+		synctest.Test(t, func(t *testing.T) {
+			o := newOneFlag(t, "3.9")
+			o.Brokers = o.Brokers[:brokers]
+			clear(o.Topics)
+			o.CreateTopic(cluster.OffsetsTopic, 3, brokers)
+			o.CreateTopic("orders", 3, brokers)
+			o.setConfigsDenied(true)
+			o.watch(config.Shard{}, "min_insync_replicas: 1")
+			time.Sleep(3*time.Minute + 50*time.Second)
+			o.change(func() { o.Failures[simulation.DescribeConfigs] = simulation.Failure{Err: simulation.ErrHangs} })
+			time.Sleep(40 * time.Second)
+			o.change(func() { clear(o.Failures) })
+			if got := o.firesWithin(20 * time.Minute); len(got) > 0 {
+				t.Errorf("%d brokers: got alerts %v", brokers, got)
+			}
+
+			// evenkeel does not know yet that its requests can block threads.
+			o.setConfigsDenied(false)
+			o.setZooKeeper(false)
+			time.Sleep(20 * time.Minute)
+			o.wantBlockedThreads(2)
+		})
 	}
 }

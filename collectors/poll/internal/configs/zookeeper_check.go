@@ -45,6 +45,10 @@ type zooKeeperCheck struct {
 func (p *Reader) LacksZooKeeper() bool {
 	z := &p.zooKeeper
 	z.collect()
+	// A broker denies a request without reading ZooKeeper, so a timeout has another cause.
+	if z.isDenied {
+		return false
+	}
 	return len(z.unanswered) > 0 && z.hasAskedAll && time.Since(z.unanswered[0].sent) >= maxElectionTime
 }
 
@@ -71,14 +75,15 @@ func (p *Reader) checkZooKeeper(ctx context.Context, r *round.Round, metadata *c
 	defer func() {
 		isUnasked := func(n kafka.Node) bool { return z.request(n) == nil }
 		z.hasAskedAll = len(z.unanswered) >= maxBlockedThreads || !slices.ContainsFunc(nodes, isUnasked)
+		z.isDenied = kafka.IsUnauthorized(err)
 	}()
-	n, ok := z.choose(r, nodes)
-	if !ok {
-		return nil, nil
-	}
 	topic, err := p.readableTopic(metadata)
 	if err != nil {
 		return nil, err
+	}
+	n, ok := z.choose(r, nodes)
+	if !ok {
+		return nil, nil
 	}
 	return z.ask(ctx, r, n, topic)
 }

@@ -24,6 +24,8 @@ const (
 	// avoidTime is how long a broker gets no request if it alone may be cut off from ZooKeeper. Its session expires
 	// meanwhile, and it leaves the cluster.
 	avoidTime = 45 * time.Second
+	// deniedRetryDelay is when a request for topic configs is repeated, if no broker can be made to read ZooKeeper first.
+	deniedRetryDelay = time.Minute
 )
 
 // zooKeeperRequests are the unanswered requests that make a broker read ZooKeeper. Each one may block a thread until
@@ -36,6 +38,8 @@ type zooKeeperRequests struct {
 	seen []uint64
 	// avoided contains until when a broker may still be waiting, although another one has answered.
 	avoided map[int32]time.Time
+	// isDenied is true if evenkeel may not send the request that shows whether ZooKeeper works.
+	isDenied bool
 }
 
 type zooKeeperRequest struct {
@@ -167,6 +171,10 @@ func (z *zooKeeperRequests) mayBlock(r *round.Round, n kafka.Node) bool {
 	if !readsZooKeeper(r, n) {
 		return false
 	}
+	// No answer will ever end the wait, so the second of the two requests repeats the first.
+	if z.isDenied && len(z.unanswered) == 1 && !z.unanswered[0].isOpen() {
+		return time.Since(z.unanswered[0].sent) < deniedRetryDelay
+	}
 	return len(z.unanswered) > 0 || z.isAvoided(n)
 }
 
@@ -185,6 +193,9 @@ func (z *zooKeeperRequests) topicConfigs(
 	case !readsZooKeeper(r, n):
 	case len(values) > 0:
 		z.answered(n.ID, sent)
+	case err == nil && z.isDenied:
+		// The repeated request has read nothing from ZooKeeper, so the first one is not blocking a thread either.
+		z.forget()
 	case round.IsTimeout(err), !kafka.GotResponse(err) && time.Since(sent) >= rejectionTime:
 		z.unanswered = append(z.unanswered, &zooKeeperRequest{broker: n.ID, sent: sent})
 	}
