@@ -341,3 +341,18 @@ func TestTimeoutOfDeniedTopicConfigs(t *testing.T) {
 		})
 	}
 }
+
+func TestZooKeeperReturnsWithoutTheACL(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOneFlag(t, "3.9")
+		o.watch(config.Shard{}, "")
+		o.setZooKeeper(false)
+		time.Sleep(7 * time.Minute)
+		o.setConfigsDenied(true)
+		o.setZooKeeper(true)
+		time.Sleep(10 * time.Minute)
+		if p := o.snapshot().Problem(cluster.KeyZooKeeperAccess); p != nil {
+			t.Errorf("got %v", p)
+		}
+	})
+}

@@ -8,6 +8,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/explain"
+	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
 
 // checkZooKeeperAccess adds an outage of ZooKeeper that only the brokers show, because zookeeper.servers is not set.
@@ -50,8 +51,14 @@ func checkZooKeeperAccess(d *detect.Detector) {
 
 // seesZooKeeperAccess reports whether a broker has read ZooKeeper, or evenkeel no longer depends on that.
 func seesZooKeeperAccess(d *detect.Detector, _ *cluster.Problem) bool {
-	if c := d.Snapshot.ZooKeeperCheck; c != nil {
-		return c.Works
+	c := d.Snapshot.ZooKeeperCheck
+	if c == nil {
+		return d.Snapshot.Registrations.OK()
 	}
-	return d.Snapshot.Registrations.OK()
+	// Without the ACL, no broker will ever confirm the recovery. A user without any ACL sees no topic.
+	seesNoTopic := d.Metadata != nil && len(d.Metadata.Topics) == 0
+	if seesNoTopic || kafka.IsUnauthorized(c.Err) {
+		return len(c.Waiting) == 0
+	}
+	return c.Works
 }
