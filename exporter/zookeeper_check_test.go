@@ -8,6 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/IBM/sarama"
+
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -353,6 +355,19 @@ func TestZooKeeperReturnsWithoutTheACL(t *testing.T) {
 		time.Sleep(10 * time.Minute)
 		if p := o.snapshot().Problem(cluster.KeyZooKeeperAccess); p != nil {
 			t.Errorf("got %v", p)
+		}
+	})
+}
+
+// A user who never had DESCRIBE on the cluster has not lost it when the metadata becomes invalid.
+func TestZooKeeperOutageWithoutClusterDescribe(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOneFlag(t, "3.9")
+		o.Failures[simulation.Reassignments] = simulation.Failure{Err: sarama.ErrClusterAuthorizationFailed}
+		o.watch(config.Shard{}, "")
+		o.setZooKeeper(false)
+		if got := o.firesWithin(20 * time.Minute); !slices.Equal(got, []string{alert.ZooKeeperQuorumLost.Name}) {
+			t.Errorf("got alerts %v", got)
 		}
 	})
 }
