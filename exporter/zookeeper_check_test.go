@@ -371,3 +371,25 @@ func TestZooKeeperOutageWithoutClusterDescribe(t *testing.T) {
 		}
 	})
 }
+
+func TestZooKeeperOutageAfterOneTopicIsDenied(t *testing.T) {
+	for _, topic := range []string{cluster.OffsetsTopic, "orders"} {
+		synctest.Test(t, func(t *testing.T) {
+			o := newOneFlag(t, "3.9")
+			o.watch(config.Shard{}, "")
+			o.change(func() { o.Denied[simulation.Resource{Kind: "config", Name: topic}] = true })
+			time.Sleep(time.Minute)
+			o.setZooKeeper(false)
+			time.Sleep(90 * time.Second)
+			if o.snapshot().Problem(cluster.KeyZooKeeperAccess) == nil {
+				t.Errorf("%s: the outage goes unnoticed", topic)
+			}
+			time.Sleep(6 * time.Minute)
+			o.setZooKeeper(true)
+			time.Sleep(time.Minute)
+			if p := o.snapshot().Problem(cluster.KeyZooKeeperAccess); p != nil {
+				t.Errorf("%s: got %v after the outage", topic, p)
+			}
+		})
+	}
+}

@@ -85,7 +85,19 @@ func (p *Reader) checkZooKeeper(ctx context.Context, r *round.Round, metadata *c
 	if !ok {
 		return nil, nil
 	}
-	return z.ask(ctx, r, n, topic)
+	controller, err = z.ask(ctx, r, n, topic)
+	if kafka.IsUnauthorized(err) {
+		p.recordDenial(metadata.Topic(topic), round.BrokerFault(n.ID, err))
+	}
+	return controller, err
+}
+
+// recordDenial marks the configs of a topic as denied, so that the next check uses another topic.
+func (p *Reader) recordDenial(t *cluster.Topic, denial cluster.Fault) {
+	if p.topics == nil {
+		p.topics = topicConfigs{}
+	}
+	p.topics[t.Name] = topicConfig{denial: &denial, read: time.Now(), topic: cluster.Topic{ID: t.ID, Created: t.Created}}
 }
 
 // request returns the latest unanswered request to a broker, or nil.
