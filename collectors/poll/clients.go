@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll/internal/round"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
@@ -54,7 +55,7 @@ type registryReader interface {
 
 // brokerClient sends requests to brokers.
 type brokerClient interface {
-	Identity(n kafka.Node) kafka.Identity
+	round.Kafka
 	Probe(ctx context.Context, n kafka.Node) (time.Duration, error)
 	ConnectedSince(n kafka.Node) time.Time
 	Connect(ctx context.Context, n kafka.Node) error
@@ -67,21 +68,6 @@ type brokerClient interface {
 	Quorum(ctx context.Context, n kafka.Node) (*cluster.Quorum, error)
 	EligibleLeaders(ctx context.Context, n kafka.Node, topics []string) ([]kafka.EligibleLeaders, error)
 	Features(ctx context.Context, n kafka.Node) (map[string]cluster.Feature, error)
-	BrokerConfigs(ctx context.Context, n kafka.Node, settings ...string) (map[string]string, error)
-	TopicConfigs(ctx context.Context, n kafka.Node, topics []string, settings ...string) (map[string]map[string]string, map[string]error, error)
-	NamedController(ctx context.Context, n kafka.Node) (int32, error)
-	ReadZooKeeper(ctx context.Context, n kafka.Node, topic string) error
-	ListGroups(ctx context.Context, n kafka.Node) ([]kafka.ListedGroup, error)
-	DescribeGroups(ctx context.Context, n kafka.Node, groupType string, groups []string) (map[string]kafka.DescribedGroup, error)
-	CommittedOffsets(ctx context.Context, n kafka.Node, group string, requested map[string][]int32) ([]cluster.GroupOffsets, error)
-	CommittedOffsetsOf(ctx context.Context, n kafka.Node, groups []string) (map[string]kafka.GroupCommits, error)
-	HasPendingOffsets(ctx context.Context, n kafka.Node, group string) (bool, error)
-	ShareGroupOffsets(ctx context.Context, n kafka.Node, groups []string) (map[string]kafka.GroupCommits, error)
-	ListOffsets(ctx context.Context, n kafka.Node, position kafka.Position, requested map[string][]int32) (kafka.LogOffsets, error)
-	CheckTopicACL(ctx context.Context, n kafka.Node, topic string) error
-	EpochEnds(ctx context.Context, n kafka.Node, epochs map[string]map[int32]int32) (kafka.Offsets, error)
-	LogDirs(ctx context.Context, n kafka.Node) ([]cluster.LogDir, error)
-	OffsetsSince(ctx context.Context, n kafka.Node, requested map[string]map[int32]time.Time) (kafka.Offsets, error)
 	Retain(nodes []kafka.Node)
 }
 

@@ -147,7 +147,7 @@ func mayHideAll(r *round.Round, groups *cluster.Groups) bool {
 	if r.Permissions != nil && r.Permissions.Describe {
 		return false
 	}
-	// A user who sees no topic is told to grant all ACLs. A denial from that time must not outlast the grant.
+	// If no topic is visible, the advice grants all ACLs. A denial from that time must not outlast the grant.
 	if metadata, _ := r.Metadata.Get(); len(metadata.Topics) == 0 {
 		return false
 	}
