@@ -48,13 +48,15 @@ type ruleState struct {
 	lastEvaluated time.Time // zero if the rule was never evaluated
 }
 
-// resume continues the timers of the alerts after a gap without evaluations.
+// resume continues the "for" timers after a gap without evaluations. An alert that has ended is not kept for longer, or it
+// would swallow the next one.
 func (r *ruleState) resume(gap time.Duration) {
 	for _, a := range r.alerts {
 		if a.State == Pending {
 			a.ActiveAt = a.ActiveAt.Add(gap)
 		}
-		if !a.KeepFiringSince.IsZero() {
+		// The clock was set back.
+		if gap < 0 && !a.KeepFiringSince.IsZero() {
 			a.KeepFiringSince = a.KeepFiringSince.Add(gap)
 		}
 	}

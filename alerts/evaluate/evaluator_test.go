@@ -167,8 +167,6 @@ func TestFrozen(t *testing.T) {
 	w.polls(5*time.Minute, "up=1")
 	w.unavailable["m"] = false
 	w.poll("m=0 up=1")
-	w.want("A=firing")
-	w.polls(time.Minute, "m=0 up=1")
 	w.want("A=resolved")
 }
 

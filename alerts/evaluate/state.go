@@ -1,6 +1,7 @@
 package evaluate
 
 import (
+	"cmp"
 	"encoding/gob"
 	"fmt"
 	"io"
@@ -43,7 +44,7 @@ func (e *Evaluator) Save() Saved {
 }
 
 // Restore restores saved alerts. Alerts of removed rules are dropped. The time since the last
-// evaluation does not count for "for" and "keep_firing_for".
+// evaluation does not count for "for".
 func (e *Evaluator) Restore(saved Saved, now time.Time) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -55,6 +56,11 @@ func (e *Evaluator) Restore(saved Saved, now time.Time) {
 		}
 		r := e.rules[i]
 		for _, a := range rule.Alerts {
+			// If the problem of a built-in alert is gone in the first poll, it has ended while evenkeel was not running.
+			// Other rules may only lack samples.
+			if a.State == Firing && r.PendingExpr != "" {
+				a.KeepFiringSince = cmp.Or(a.KeepFiringSince, rule.Looked)
+			}
 			if a.State == Pending || a.State == Firing || a.State == Resolved {
 				r.alerts[a.key()] = &a
 			}

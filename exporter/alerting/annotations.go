@@ -64,7 +64,7 @@ func annotator(s *cluster.Snapshot, externalURL string, custom map[annotationKey
 		texts[key] = map[string]string{
 			"description": fmt.Sprintf("%s\nDo: %s\nSince %s UTC.", d.Explanation(), d.FirstStep, state.Start.UTC().Format(time.DateTime)),
 		}
-		if state.Stage != "" {
+		if state.Stage != "" && !state.IsStageShared {
 			texts[key]["summary"] = problems.Summary(state, s.Cluster)
 		}
 		for i, text := range d.Values() {

@@ -35,6 +35,23 @@ type Alert struct {
 	neverRecurs bool
 	// accompaniesRestarts is true if the condition holds for a while in every restart, without harm to clients.
 	accompaniesRestarts bool
+	// isHarm is true if clients may be failing while the condition holds. Such conditions share one clock.
+	isHarm bool
+	// hidesProblems is true if evenkeel cannot check other problems while the condition holds. The alert ends with its
+	// condition, because it says nothing about what evenkeel finds afterwards.
+	hidesProblems bool
+	// hasOneInstance is true if the alert is about one state of the whole cluster, so no second failure can cause it.
+	hasOneInstance bool
+	// needsPartitions is true if the condition is unknown while the state of the partitions is.
+	needsPartitions bool
+	// sharesBlame is true if the condition may take several faults, so a server that has a part in it may be steady.
+	sharesBlame bool
+	// maskedBy names a worse alert whose condition replaces this one for the same partition.
+	maskedBy string
+	// standsIn is true for the alert that fires for a later failure whose own alert is already firing.
+	standsIn bool
+	// isFallback is true for the alert on a server that rule files without the stand-in send instead of it.
+	isFallback bool
 
 	Disabled bool
 }
@@ -90,3 +107,31 @@ func MayRecur(a Alert) bool { return a.After > 0 && !a.Disabled && !a.neverRecur
 
 // AccompaniesRestarts reports whether the condition of an alert is expected while its node is down or catching up.
 func AccompaniesRestarts(a Alert) bool { return a.accompaniesRestarts }
+
+// IsHarm reports whether an alert is enabled, and its condition counts for the clock of an outage.
+func IsHarm(a Alert) bool { return a.isHarm && !a.Disabled }
+
+// HidesProblems reports whether an alert says why evenkeel cannot check other problems.
+func HidesProblems(a Alert) bool { return a.hidesProblems }
+
+// HasOneInstance reports whether an alert is about one state of the whole cluster, whichever problem describes it.
+func HasOneInstance(a Alert) bool { return a.hasOneInstance }
+
+// NeedsPartitions reports whether the condition of an alert is unknown while the state of the partitions is.
+func NeedsPartitions(a Alert) bool { return a.needsPartitions }
+
+// SharesBlame reports whether the condition of an alert can come and go because of another server than its culprit.
+func SharesBlame(a Alert) bool { return a.sharesBlame }
+
+// MaskedBy returns the name of the alert whose condition can replace that of an alert, or "".
+func MaskedBy(a Alert) string { return a.maskedBy }
+
+// StandIn returns the alert that fires for a later failure whose own alert is already firing.
+func StandIn(t Table) Alert { return find(t, func(a Alert) bool { return a.standsIn }) }
+
+// Fallback returns the alert on a server that rule files without the [StandIn] send instead of it.
+func Fallback(t Table) Alert { return find(t, func(a Alert) bool { return a.isFallback }) }
+
+func find(t Table, matches func(Alert) bool) Alert {
+	return t[declared[slices.IndexFunc(declared, matches)].Name]
+}

@@ -33,6 +33,8 @@ type Decision struct {
 	Alert string `json:"alert,omitempty"`
 	// Time is when the alert fires or has fired, or when the reason for not alerting should end. It may be zero.
 	Time time.Time `json:"time,omitzero"`
+	// OrEarlier is true if the alert may have been firing before Time, when evenkeel started without its state.
+	OrEarlier bool `json:"or_earlier,omitempty"`
 }
 
 // IsQuiet reports whether a rule leaves a problem without any alert. Its description begins with "no alert".
@@ -82,7 +84,11 @@ func describeFiring(d Decision, now time.Time) string {
 	if now.Before(d.Time) {
 		return d.Alert + " fires in " + Duration(d.Time.Sub(now))
 	}
-	return d.Alert + " has been firing since " + TimeOfDay(d.Time, now)
+	text := d.Alert + " has been firing since " + TimeOfDay(d.Time, now)
+	if d.OrEarlier {
+		text += " or earlier"
+	}
+	return text
 }
 
 // TimeOfDay formats a time, with its date if that is not today.

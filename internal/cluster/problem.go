@@ -180,6 +180,10 @@ type AlertState struct {
 	Fires time.Time `json:"fires"`
 	// Stage is the alert for the current stage of an outage, if this alert has fired for another stage and stays.
 	Stage string `json:"stage,omitempty"`
+	// StageSubject is the subject of that alert, such as the broker that is still down.
+	StageSubject string `json:"stage_subject,omitempty"`
+	// IsStageShared is true if the stage may outlast this alert, which then keeps its own summary.
+	IsStageShared bool `json:"-"`
 	// Later is nil unless the alert is for a failure that the problem's other alerts do not cover.
 	Later *LaterFailure `json:"-"`
 }

@@ -45,6 +45,8 @@ type settings struct {
 	alertsOnRisks bool
 	disabledAlert string
 	override      override
+	// moreOverrides are entries of alerts.overrides that the truth does not know.
+	moreOverrides []string
 	// minISR is kafka.min_insync_replicas, or 0 if that is not set.
 	minISR int
 	// rulesFolder contains rule files that replace the built-in rules, unless it is empty.
@@ -136,7 +138,7 @@ func (s *settings) overrides() string {
 	if s.override.alert != "" {
 		entries = append(entries, s.override.String())
 	}
-	return strings.Join(entries, ", ")
+	return strings.Join(append(entries, s.moreOverrides...), ", ")
 }
 
 // kafkaKeys returns the keys of the kafka section, apart from the addresses.

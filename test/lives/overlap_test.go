@@ -3,7 +3,6 @@ package lives
 import (
 	"cmp"
 	"flag"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -11,7 +10,7 @@ import (
 	"time"
 )
 
-var thorough = flag.Bool("thorough", false, "play every pair of TestSecondFailure in full, with ZooKeeper and with KRaft")
+var thorough = flag.Bool("thorough", false, "play every pair of TestSecondFailure in full, and every variant of TestRecoveries")
 
 // pairedFault can happen in either zone of a cluster.
 type pairedFault struct {
@@ -148,11 +147,7 @@ func (p faultPair) play(t *testing.T, twin aftermath) {
 
 // playWithReleasedRules checks the last rule files without KafkaNewFailure. They must send at least a warning.
 func (p faultPair) playWithReleasedRules(t *testing.T, twin aftermath) {
-	rules, err := filepath.Abs("../../internal/cli/testdata/releases/0.7.0/alerts")
-	if err != nil {
-		t.Fatal(err)
-	}
-	onZonedCluster(t, p.release, rules, func(l *life) {
+	onZonedCluster(t, p.release, releasedRules(t, "0.7.0"), func(l *life) {
 		l.playFault(p.standing, standingZone)
 		got := l.playFault(p.later, newZone)
 		l.expectNotification(got, "warning", twin.sent[0].at.Sub(twin.began)+p.later.unseenFor)

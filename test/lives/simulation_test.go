@@ -196,9 +196,14 @@ func TestRecoveries(t *testing.T) {
 		t.Fatal(err)
 	}
 	for seed := from; seed <= to; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			t.Parallel()
-			synctest.Test(t, newStaggeredOutage(seed).play)
-		})
+		for i, variant := range outageVariants {
+			if !*thorough && uint64(i) != seed%uint64(len(outageVariants)) {
+				continue
+			}
+			t.Run(fmt.Sprint(variant.name, "/", seed), func(t *testing.T) {
+				t.Parallel()
+				synctest.Test(t, newStaggeredOutage(seed, variant).play)
+			})
+		}
 	}
 }

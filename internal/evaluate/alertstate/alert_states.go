@@ -35,6 +35,11 @@ func problemSeverity(s *cluster.AlertState) cluster.Severity {
 	return cmp.Or(severities[alert.DefaultSeverity(s.Name)], cluster.SeverityWarning)
 }
 
+// IsPage reports whether an alert is enabled and critical, by default or by an override.
+func IsPage(a alert.Alert) bool {
+	return !a.Disabled && problemSeverity(&cluster.AlertState{Name: a.Name, Severity: a.Severity}) == cluster.SeverityCritical
+}
+
 var builtIn = alert.Defaults()
 
 // MayCover is false if overrides have made the alert of a cause too slow or too mild to replace that of an effect.
@@ -60,8 +65,8 @@ func (p *Finding) setConditions(table alert.Table, before map[AlertKey]cluster.A
 			state.Start = old.Start
 		}
 		isPending := now.Before(state.Start.Add(a.After))
-		if name == alert.Lagging.Name && isPending && !p.LaggingSince.IsZero() && p.LaggingSince.Before(state.Start) {
-			state.Start = p.LaggingSince
+		if earlier := p.EarlierStarts[name]; isPending && !earlier.IsZero() && earlier.Before(state.Start) {
+			state.Start = earlier
 			// The alert fires at once, but not in the past.
 			if state.Start.Before(now.Add(-a.After)) {
 				state.Start = now.Add(-a.After)
@@ -103,14 +108,27 @@ func merge(a, b cluster.AlertState) cluster.AlertState {
 	if problemSeverity(&b) < problemSeverity(&a) {
 		a.Severity = b.Severity
 	}
-	switch {
-	case a.Stage == "" || b.Stage == "":
-		// The alert's own condition holds somewhere.
-		a.Stage = ""
-	case slices.Index(stages, b.Stage) < slices.Index(stages, a.Stage):
+	if compareStages(b, a) < 0 {
 		a.Stage = b.Stage
+		a.StageSubject = b.StageSubject
+		a.IsStageShared = b.IsStageShared
 	}
 	return a
+}
+
+// compareStages sorts an alert whose own condition holds first, and then the most important stage.
+func compareStages(a, b cluster.AlertState) int {
+	if a.Stage == "" || b.Stage == "" {
+		return cmp.Compare(a.Stage, b.Stage)
+	}
+	return cmp.Or(cmp.Compare(alert.Importance(a.Stage), alert.Importance(b.Stage)), cmp.Compare(a.StageSubject, b.StageSubject))
+}
+
+// startingAt returns an alert whose delay begins at another time.
+func startingAt(state cluster.AlertState, start time.Time, table alert.Table) cluster.AlertState {
+	state.Start = start
+	state.Fires = start.Add(table[state.Name].After)
+	return state
 }
 
 func mergeAlerts(problems []cluster.Problem, onlyActive bool) map[AlertKey]cluster.AlertState {

@@ -22,8 +22,14 @@ type Detection struct {
 	Sees func(*cluster.Problem) bool
 	// Observe returns the culprits of one of a problem's conditions. It may be nil.
 	Observe func(*Finding, cluster.AlertState) []Observation
-	// Offline is nil if the ISRs are unknown.
-	Offline map[Culprit]OfflineReplicas
+	// Implies returns the alert and the culprit of a failure that a problem implies, or "". It may be nil.
+	Implies func(*cluster.Problem) (string, Culprit)
+	// Replaces reports whether a problem is another one than the old one with the same key. It may be nil.
+	Replaces func(p, old *cluster.Problem) bool
+	// Masked is nil if the state of the partitions is unknown.
+	Masked map[Culprit]Masked
+	// HasSilentLeaders is true if evenkeel cannot reach the leaders of some partitions.
+	HasSilentLeaders bool
 	// IsPlanned reports whether a planned restart of a node explains an event.
 	IsPlanned func(node string, at time.Time) bool
 	// Ignores reports whether a problem is turned off, readable or not. It may be nil.
@@ -33,6 +39,11 @@ type Detection struct {
 }
 
 func (d *Detection) ignores(key cluster.ProblemKey) bool { return d.Ignores != nil && d.Ignores(key) }
+
+// lacksPartitionsFor reports whether the condition of an alert is unknown, because the state of the partitions is.
+func (d *Detection) lacksPartitionsFor(name string) bool {
+	return d.Masked == nil && alert.NeedsPartitions(d.Alerts[name])
+}
 
 func (d *Detection) markUnchecked(p *cluster.Problem) {
 	exclusion := ""
@@ -52,8 +63,8 @@ type Finding struct {
 	Count *int
 	// ObjectiveSeverity applies to alerts without a severity of their own.
 	ObjectiveSeverity string
-	// LaggingSince is an earlier start for the delay of KafkaConsumerGroupLagging, or zero.
-	LaggingSince time.Time
+	// EarlierStarts contains the conditions that are known to be older than the first poll that has found them.
+	EarlierStarts map[string]time.Time
 	// DelayStart replaces the start of the problem's own alert while that is pending, unless it is zero. The problem is
 	// then tolerated from that start.
 	DelayStart time.Time
@@ -104,16 +115,6 @@ func (p *Finding) isTolerated(now time.Time) bool {
 		since = p.Alerts[0].Start
 	}
 	return !p.mayBeOld && now.Sub(since) < p.Tolerated
-}
-
-// replaces reports whether a problem is another one than the old one with the same key: a group
-// that had stalled lost messages, or ZooKeeper lost its quorum after a single server.
-func (p *Finding) replaces(old *Finding) bool {
-	if p.Key.Kind == cluster.KindGroup {
-		return p.State != old.State
-	}
-	wasAtRisk := old.Alert == alert.ZooKeeperQuorumAtRisk.Name
-	return wasAtRisk && (p.Alert == alert.ZooKeeperQuorumLost.Name || p.Alert == alert.StatusUnknown.Name)
 }
 
 // sorted returns copies of problems, the most important first.

@@ -10,8 +10,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// A failure is recurring if it has been present for two delays within the last six. It stays so until it has been absent
-// for two delays. An occurrence counts for one delay at most, because a longer one alerts by itself.
+// A failure is recurring if it has been present for two delays within the last six. It stays so until evenkeel has seen
+// it absent for two delays. An occurrence counts for one delay at most, because a longer one alerts by itself.
 const (
 	heldDelays   = 2
 	windowDelays = 6
@@ -51,6 +51,8 @@ type recurrence struct {
 	Seen   time.Time        `json:"seen,omitzero"`
 	// UncheckedSince is set while a recurring failure is only present because evenkeel cannot check it.
 	UncheckedSince time.Time `json:"unchecked_since,omitzero"`
+	// Unwatched is the part of the time since the last occurrence in which evenkeel would not have noticed another.
+	Unwatched time.Duration `json:"unwatched,omitempty"`
 }
 
 func (f *failure) total() tally {
@@ -65,18 +67,6 @@ func (f *failure) total() tally {
 func (f *failure) nodeID() (id int32, isNode bool) {
 	n, err := strconv.ParseInt(f.Node, 10, 32)
 	return int32(n), err == nil
-}
-
-// hasVoterReturned reports whether a missing controller has caught up since the last poll. If it is missing again, that
-// is a new occurrence, although no poll has seen the gap.
-func (f *failure) hasVoterReturned(s *cluster.Snapshot) bool {
-	id, isNode := f.nodeID()
-	if f.Alert != alert.QuorumAtRisk.Name || !isNode {
-		return false
-	}
-	q, _ := s.Quorum.Get()
-	v := q.Voter(id)
-	return v != nil && v.Behind.Known() && v.Behind.Duration() < s.Started.Sub(f.last().End)
 }
 
 func (f *failure) addOccurrence(now time.Time, delay time.Duration) {
@@ -121,11 +111,7 @@ func (f *failure) advance(d *Detection, isPresent, isFirstPoll bool) bool {
 	if isPresent || f.IsPresent && wasRunning {
 		f.last().End = now
 	}
-	// So does a time in which it could not check a recurring failure.
-	if !isPresent && !f.UncheckedSince.IsZero() {
-		f.last().End = f.UncheckedSince
-		f.UncheckedSince = time.Time{}
-	}
+	f.countUnwatched(d, isPresent, isFirstPoll)
 	f.IsPresent = isPresent
 	for len(f.Occurrences) > 1 && now.Sub(f.Occurrences[0].End) >= windowDelays*a.After {
 		if f.IsRecurring {
@@ -135,7 +121,7 @@ func (f *failure) advance(d *Detection, isPresent, isFirstPoll bool) bool {
 	}
 	absence := now.Sub(f.last().End)
 	f.IsRecurring = f.Sample != nil && alert.MayRecur(a) && (f.IsRecurring || f.hasHeldEnough(d, a))
-	if f.IsRecurring && absence >= quietDelays*a.After {
+	if f.IsRecurring && absence-f.Unwatched >= quietDelays*a.After {
 		f.IsRecurring = !d.Sees(f.Sample)
 	}
 	if !f.IsRecurring && (!isPresent || !alert.MayRecur(a)) {
@@ -145,6 +131,22 @@ func (f *failure) advance(d *Detection, isPresent, isFirstPoll bool) bool {
 		f.Last = d.Snapshot.Finished
 	}
 	return !f.isOver(d.Snapshot.Finished) || alert.MayRecur(a) && absence < windowDelays*a.After
+}
+
+// countUnwatched keeps the time in which evenkeel could not check a recurring failure from counting as an occurrence, and
+// also from counting as quiet.
+func (f *failure) countUnwatched(d *Detection, isPresent, isFirstPoll bool) {
+	sinceLastPoll := d.Snapshot.Finished.Sub(f.Last)
+	switch {
+	case isPresent || !f.IsRecurring:
+		f.Unwatched = 0
+	case !f.UncheckedSince.IsZero():
+		f.last().End = f.UncheckedSince
+		f.Unwatched = d.Snapshot.Started.Sub(f.UncheckedSince)
+		f.UncheckedSince = time.Time{}
+	case !d.Sees(f.Sample), isFirstPoll && sinceLastPoll > maxRestart:
+		f.Unwatched += sinceLastPoll
+	}
 }
 
 // hasHeldEnough leaves out the occurrences that began with a planned restart.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -42,8 +43,39 @@ const (
 	milder
 )
 
+// markRecurring describes the recurrence on the problems that have these failures. A broker that stays down has a part in
+// each outage of a crash loop beside it, but only the other problem recurs.
+func (r *round) markRecurring(recurring map[cluster.ProblemKey][]*failure, now time.Time) {
+	isSteady := map[*failure]bool{}
+	isExplained := map[AlertKey]bool{}
+	for key, failures := range recurring {
+		for _, f := range failures {
+			isSteady[f] = r.problems[key].hasOutlasted(f, r.table)
+			isExplained[f.alertKey()] = isExplained[f.alertKey()] || !isSteady[f]
+		}
+	}
+	for key, failures := range recurring {
+		p := r.problems[key]
+		failures = slices.DeleteFunc(failures, func(f *failure) bool { return isSteady[f] && isExplained[f.alertKey()] })
+		if len(failures) > 0 {
+			p.markRecurring(failures, r.table, now)
+		} else if p.Decision.Rule == cluster.RuleRecurring {
+			p.Decision.Rule = cluster.RuleFiring
+		}
+	}
+}
+
+// hasOutlasted reports whether a problem has been present without a break while a failure that it shares came and went.
+func (p *Finding) hasOutlasted(f *failure, table alert.Table) bool {
+	if p.isAbsent || !alert.SharesBlame(table[f.Alert]) {
+		return false
+	}
+	ended := slices.DeleteFunc(slices.Clone(f.Occurrences), func(o occurrence) bool { return !o.End.After(p.Since) })
+	return len(ended) > 1
+}
+
 // markRecurring says how often the most important of some failures has occurred.
-func (p *Finding) markRecurring(recurring []*failure, now time.Time) {
+func (p *Finding) markRecurring(recurring []*failure, table alert.Table, now time.Time) {
 	f := recurring[0]
 	switch {
 	case p.Recurrence != nil:
@@ -63,7 +95,7 @@ func (p *Finding) markRecurring(recurring []*failure, now time.Time) {
 		if isNode && !slices.Contains(p.Recurrence.Nodes, id) {
 			p.Recurrence.Nodes = append(p.Recurrence.Nodes, id)
 		}
-		if isNode && !isStage(f.Alert) {
+		if isNode && !alert.SharesBlame(table[f.Alert]) {
 			p.Recurrence.Failing = append(p.Recurrence.Failing, id)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 var shortNames = map[string]*alert.Alert{
 	"offline": alert.Offline, "rejecting": alert.UnderMinISR, "many": alert.ManyBrokersDown, "down": alert.BrokerDown,
 	"lag": alert.UnderReplicated, "disk": alert.LogDirOffline, "quorum": alert.NoController, "new": alert.NewFailure,
+	"unreachable": alert.ClusterUnreachable, "unknown": alert.StatusUnknown,
 }
 
 func shorten(text string) string {
@@ -29,33 +30,36 @@ func shorten(text string) string {
 // detect returns the detection for some words. Each word is a problem with its conditions and their culprits, such as
 // "a:offline=1+2,down=1". In place of a condition, it can have "in=b" to be a part of problem b, "stale=3" for a broker
 // whose replica of an offline partition is out of sync, the name of an excuse, "few" or "expected". The word "blind" is
-// a poll that sees nothing.
+// a poll that sees only the problem u, and "silent" is one that cannot reach some leaders.
 func detect(table alert.Table, at time.Duration, words []string) *Detection {
 	now := clustertest.T0.Add(at)
 	isBlind := slices.Contains(words, "blind")
 	d := &Detection{
 		Snapshot:  &cluster.Snapshot{Started: now, Finished: now},
 		Alerts:    table,
-		Sees:      func(*cluster.Problem) bool { return !isBlind },
+		Sees:      func(p *cluster.Problem) bool { return !isBlind || p.Subject == "u" },
 		IsPlanned: func(string, time.Time) bool { return false },
 	}
-	if isBlind {
-		return d
+	d.HasSilentLeaders = slices.Contains(words, "silent")
+	if !isBlind {
+		d.Masked = map[Culprit]Masked{}
 	}
-	d.Offline = map[Culprit]OfflineReplicas{}
 	observed := map[[2]string][]Observation{}
 	d.Observe = func(p *Finding, condition cluster.AlertState) []Observation {
 		return observed[[2]string{p.Key.Subject, condition.Name}]
 	}
 	for _, word := range words {
-		name, items, _ := strings.Cut(word, ":")
+		name, items, isProblem := strings.Cut(word, ":")
+		if !isProblem {
+			continue
+		}
 		p := &Finding{Problem: cluster.Problem{Key: cluster.ProblemKey{Kind: "test", Subject: name}, Subject: name}}
 		for item := range strings.SplitSeq(items, ",") {
 			kind, value, _ := strings.Cut(item, "=")
 			for node := range strings.SplitSeq(value, "+") {
 				c := Culprit{Name: "broker " + node, Node: node}
 				if kind == "offline" || kind == "stale" {
-					d.Offline[c] = OfflineReplicas{Count: d.Offline[c].Count + 1, Problem: p.Key}
+					d.Masked[c] = Masked{Count: d.Masked[c].Count + 1, Problem: p.Key}
 				}
 				if a := shortNames[kind]; a != nil {
 					observed[[2]string{name, a.Name}] = append(observed[[2]string{name, a.Name}], Observation{Culprit: c})
@@ -174,10 +178,12 @@ func TestDecisions(t *testing.T) {
 		{"20m a:down=1,maintenance", cluster.RuleMaintenance, "no alert: maintenance until 04:04 UTC"},
 		{"20m a:lag=1,pause", cluster.RulePause, "no alert: elections are paused until 04:04 UTC"},
 		{"20m a:lag=1,catch_up", cluster.RuleCatchUp, "no alert: the copy should end at 04:04 UTC"},
-		{"5m a:offline=1; 5m a:rejecting=1", cluster.RuleOutage, "offline has been firing since 03:05 UTC, and stays until the outage is over"},
-		{"5m a:offline=1", cluster.RuleFiring, "offline has been firing since 03:05 UTC"},
-		{"20m a:offline=1,down=1; 1m a:down=1", cluster.RuleFiring, "down has been firing since 03:24 UTC"},
-		{"5m a:rejecting=1; 20m a:rejecting=1,down=1", cluster.RuleFiring, "rejecting has been firing since 03:06 UTC"},
+		{"30s; 5m a:offline=1; 5m a:rejecting=1", cluster.RuleOutage, "offline has been firing since 03:05 UTC, and stays until the outage is over"},
+		{"30s; 5m a:offline=1", cluster.RuleFiring, "offline has been firing since 03:05 UTC"},
+		{"5m a:offline=1", cluster.RuleFiring, "offline has been firing since 03:05 UTC or earlier"},
+		{"30s a:offline=1; 1m blind u:unreachable=0", cluster.RuleCovered, "covered by unreachable"},
+		{"30s; 20m a:offline=1,down=1; 1m a:down=1", cluster.RuleFiring, "down has been firing since 03:24 UTC"},
+		{"30s; 5m a:rejecting=1; 20m a:rejecting=1,down=1", cluster.RuleFiring, "rejecting has been firing since 03:06 UTC"},
 		{"20m b:offline=1 a:down=1,in=b", cluster.RuleCovered, "covered by offline"},
 		{"20m b:offline=1 a:down=1,info,in=b", cluster.RuleCovered, "covered by offline"},
 		{"1m a:down=1,info,expected", cluster.RuleExpected, "down fires in about 60 min"},
@@ -209,12 +215,25 @@ func TestDecisions(t *testing.T) {
 	}
 }
 
+// notificationCase is a script for [play] with its result. The table may be nil.
+type notificationCase struct {
+	table        alert.Table
+	script, want string
+}
+
+func (c notificationCase) run(t *testing.T) {
+	if c.table == nil {
+		c.table = alert.Defaults()
+	}
+	for _, restarts := range []bool{false, true} {
+		got, _ := play(t, c.table, c.script, restarts)
+		clustertest.Equal(t, fmt.Sprint("restarts: ", restarts), got, c.want)
+	}
+}
+
 func TestNotifications(t *testing.T) {
 	const recedes = "5m a:offline=1,stale=2,many=1+2; 10m a:rejecting=1+2,many=1+2; 10m a:many=1+2; 10m"
-	for name, c := range map[string]struct {
-		table        alert.Table
-		script, want string
-	}{
+	for name, c := range map[string]notificationCase{
 		"an outage recedes": {script: recedes, want: "1 offline, 30 resolved offline"},
 		"an outage grows": {
 			script: "5m a:many=1+2; 5m a:rejecting=1+3,many=1+2+3; 5m a:offline=4,stale=1+3,many=1+2+3+4",
@@ -288,15 +307,7 @@ func TestNotifications(t *testing.T) {
 			want:   "1 offline, 25 resolved offline",
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
-			if c.table == nil {
-				c.table = alert.Defaults()
-			}
-			for _, restarts := range []bool{false, true} {
-				got, _ := play(t, c.table, c.script, restarts)
-				clustertest.Equal(t, fmt.Sprint("restarts: ", restarts), got, c.want)
-			}
-		})
+		t.Run(name, c.run)
 	}
 }
 

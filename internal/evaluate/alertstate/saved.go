@@ -20,8 +20,11 @@ type Saved struct {
 	Links    []replication.LinkState `json:"links,omitempty"`
 	Failures []failure               `json:"failures,omitempty"`
 	Fired    []firing                `json:"fired,omitempty"`
-	// Offline contains the counts of [Detection.Offline].
-	Offline map[string]int `json:"offline,omitempty"`
+	// Offline contains the counts of [Detection.Masked].
+	Offline    map[string]int   `json:"offline,omitempty"`
+	Unreported unreportedOutage `json:"unreported,omitzero"`
+	// Began is the end of the first poll without a state file.
+	Began time.Time `json:"began,omitzero"`
 	// Episodes were written by 0.8.0 and earlier.
 	Episodes []episode `json:"episodes,omitempty"`
 	// BuiltIn is what the built-in alert settings have found. It is nil in the state of 0.5.0 and earlier.
@@ -44,7 +47,7 @@ func (f *failure) sampleKey() sampleKey { return sampleKey{f.Problem, f.Seen.Uni
 
 // Save returns what Restore needs. The arguments are the problems and the end of the last poll.
 func (t *Tracker) Save(problems []cluster.Problem, at time.Time) Saved {
-	saved := Saved{At: at, Problems: slices.Clone(problems), Offline: t.failures.offline}
+	saved := Saved{At: at, Problems: slices.Clone(problems), Offline: t.failures.masked, Unreported: t.unreported, Began: t.began}
 	for i := range saved.Problems {
 		p := &saved.Problems[i]
 		// What the rules have added follows from the failures again.
@@ -66,11 +69,7 @@ func (t *Tracker) Save(problems []cluster.Problem, at time.Time) Saved {
 			hasSample[f.sampleKey()] = true
 		}
 		copied.Occurrences = slices.Clone(f.Occurrences)
-		// After a rollback, 0.8.0 needs these two fields.
-		copied.IsExcused = f.Excuse.Rule != ""
-		if by := t.firing[f.By]; by != nil && by.IsLater && (by.Report.For == f.Alert || isStage(f.Alert)) {
-			copied.Report = by.Report
-		}
+		t.addEarlierFields(&copied)
 		saved.Failures = append(saved.Failures, copied)
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(t.firing), compareKeys) {
@@ -86,10 +85,12 @@ func (t *Tracker) Restore(saved Saved, now time.Time, complete func(*cluster.Pro
 		return
 	}
 	*t = Tracker{
-		current:  map[cluster.ProblemKey]*Finding{},
-		failures: failures{all: map[failureKey]*failure{}, offline: saved.Offline},
-		firing:   map[AlertKey]*firing{},
-		polled:   saved.At,
+		current:    map[cluster.ProblemKey]*Finding{},
+		failures:   failures{all: map[failureKey]*failure{}, masked: saved.Offline},
+		unreported: saved.Unreported,
+		began:      saved.Began,
+		firing:     map[AlertKey]*firing{},
+		polled:     saved.At,
 	}
 	for _, f := range saved.Fired {
 		t.firing[f.AlertKey] = &f

@@ -27,7 +27,11 @@ type Tracker struct {
 	recurring map[cluster.ProblemKey]cluster.Problem
 	failures  failures
 	firing    map[AlertKey]*firing
+	// unreported is the outage that new harm joins. It is zero if all harm has been reported.
+	unreported unreportedOutage
 
+	// began is the end of the first poll without a state file. It is zero if an earlier release has made that poll.
+	began time.Time
 	// polled is the end of the last poll, which may have been that of an earlier process.
 	polled  time.Time
 	updates int
@@ -70,6 +74,7 @@ func (t *Tracker) Update(d *Detection) Result {
 	if t.current == nil {
 		t.current = map[cluster.ProblemKey]*Finding{}
 		t.firing = map[AlertKey]*firing{}
+		t.began = d.Snapshot.Finished
 	}
 	present, started, resolved := t.match(d)
 	t.present = sorted(present)
@@ -108,7 +113,7 @@ func (t *Tracker) match(d *Detection) (present, fresh, resolved []*Finding) {
 		if s.IsSinglePoll && !p.Since.Before(s.Started) {
 			p.OrEarlier = true
 		}
-		replaced := ongoing && p.replaces(old)
+		replaced := ongoing && d.Replaces != nil && d.Replaces(&p.Problem, &old.Problem)
 		if ongoing && !replaced {
 			p.Since = old.Since
 			p.OrEarlier = old.OrEarlier

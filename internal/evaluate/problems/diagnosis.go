@@ -80,7 +80,8 @@ func diagnoseAlerts(all []cluster.Problem, clusterName, externalURL string) map[
 	states := alertstate.AlertStates(all)
 	for i := range all {
 		for _, a := range all[i].ActiveAlerts() {
-			if key := (alertstate.AlertKey{Name: a.Name, Subject: a.Subject}); a.Stage == states[key].Stage {
+			key := alertstate.AlertKey{Name: a.Name, Subject: a.Subject}
+			if a.Stage == states[key].Stage && a.StageSubject == states[key].StageSubject {
 				causes[key] = append(causes[key], &all[i])
 			}
 		}
@@ -129,11 +130,16 @@ func OwnAlert(state cluster.AlertState) string {
 	return cmp.Or(state.Stage, state.Name)
 }
 
-// Summary returns the title of an alert, which names the current stage of an outage.
+// Summary returns the title of an alert. It names the current stage of an outage, unless that may outlast the alert: the
+// notification that the alert has resolved repeats its last title.
 func Summary(state cluster.AlertState, clusterName string) string {
+	if state.Stage != "" && !state.IsStageShared {
+		state.Name = state.Stage
+		state.Subject = state.StageSubject
+	}
 	// Anybody can name a group, and a line break in the name would add a line to the notification.
 	names := strings.NewReplacer("CLUSTER", clusterName, "SUBJECT", cluster.Printable(state.Subject))
-	return names.Replace(detect.BuiltInAlerts[cmp.Or(state.Stage, state.Name)].Summary)
+	return names.Replace(detect.BuiltInAlerts[state.Name].Summary)
 }
 
 // withLaterFirst begins the texts of a problem with a later failure, which may be nil. The problem may include much

@@ -110,25 +110,26 @@ func TestRecurringProblemEnds(t *testing.T) {
 	}
 }
 
-func TestUncheckedTimeCountsIfTheProblemRemains(t *testing.T) {
-	for name, test := range map[string]struct {
-		missing []int32
-		fires   bool
-	}{
-		"gone":        {nil, false},
-		"still there": {[]int32{2}, true},
-	} {
+// Two delays without an occurrence end a recurring problem, but only if evenkeel has watched them.
+func TestOnlyWatchedTimeIsQuiet(t *testing.T) {
+	for name, missing := range map[string][]int32{"hidden while absent": nil, "hidden while present": {2}} {
 		w := problemstest.NewWatched()
 		at, _ := recur(t, &w)
 		w.Poll(withoutFollowers(at, 2))
+		at += recurrencePoll
+		w.Poll(withoutFollowers(at, missing...))
 		for end := at + 10*time.Minute; at < end; {
 			at += recurrencePoll
 			w.Poll(clustertest.Unreadable(at, errors.New("no session")))
 		}
 		w.Restart(t, w.Last.Finished)
-		w.Poll(withoutFollowers(at+recurrencePoll, test.missing...))
-		w.Poll(withoutFollowers(at + 2*recurrencePoll))
-		clustertest.Equal(t, name, problemstest.IsFiring(w.Last, alert.UnderMinISR), test.fires)
+		for _, fires := range []bool{true, false} {
+			for end := at + 3*time.Minute; at < end; {
+				at += recurrencePoll
+				w.Poll(withoutFollowers(at))
+			}
+			clustertest.Equal(t, name, problemstest.IsFiring(w.Last, alert.UnderMinISR), fires)
+		}
 	}
 }
 

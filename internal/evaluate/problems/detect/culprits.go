@@ -1,7 +1,9 @@
 package detect
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -16,6 +18,9 @@ func (d *Detector) observe(p *alertstate.Finding, condition cluster.AlertState) 
 		// Objections are about the servers of a problem, and must not depend on what has been reported.
 	case condition.Name == alert.Offline.Name, condition.Name == alert.UnderMinISR.Name:
 		all = slices.DeleteFunc(all, func(o alertstate.Observation) bool { return !o.IsIndirect })
+		if p.Key == cluster.KeyOffline {
+			all = append(all, p.Culprits...)
+		}
 		return append(d.outageCulprits(p.Key, condition.Name), all...)
 	case p.Key.Kind == cluster.KindGroup:
 		// Lag never counts as a new failure. A group that is losing messages is already behind, even if evenkeel can
@@ -29,7 +34,31 @@ func (d *Detector) observe(p *alertstate.Finding, condition cluster.AlertState) 
 			all[i].Excuse = d.excuseOf(p, all[i].Node)
 		}
 	}
+	if condition.Name == alert.UnderReplicated.Name {
+		for i := range all {
+			all[i].DelayStart = d.plannedSince(all[i].Node)
+		}
+	}
 	return all
+}
+
+// plannedSince returns when a broker has stopped or returned in a planned restart, or zero. During a rolling restart, some
+// broker's replicas may always be missing, so each needs a delay of its own.
+func (d *Detector) plannedSince(node string) time.Time {
+	if !d.isPlanned(node, d.Snapshot.Finished) {
+		return time.Time{}
+	}
+	r, _ := cluster.LastRestart(d.Snapshot, node)
+	return cmp.Or(r.Started, r.Stopped)
+}
+
+// impliedFailure returns that no controller can work while ZooKeeper has no quorum. A time without a controller may
+// follow, and the two add up.
+func (d *Detector) impliedFailure(p *cluster.Problem) (string, alertstate.Culprit) {
+	if p.Alert != alert.ZooKeeperQuorumLost.Name || d.Snapshot.HasKRaftController() {
+		return "", alertstate.Culprit{}
+	}
+	return alert.NoController.Name, alertstate.Culprit{Name: cluster.KeyController.String()}
 }
 
 // excuseOf returns why a node is expected to be among the culprits of a problem, or a zero value.

@@ -91,14 +91,22 @@ func (d *Detector) detection() *alertstate.Detection {
 		Early:     d.early,
 		Sees:      func(p *cluster.Problem) bool { return d.kinds.Of(p.Key).sees(d, p) },
 		Observe:   d.observe,
+		Implies:   d.impliedFailure,
+		Replaces:  d.replaces,
 		IsPlanned: d.isPlanned,
 		Ignores:   d.ignores,
 		Exclusion: func(key cluster.ProblemKey) string { return exclusions[d.kinds.Of(key).Subject] },
 	}
-	if d.PartitionsKnown() {
-		detection.Offline = d.Impacts.offline
+	if d.PartitionsKnown() || d.KnowsOnlyLeaders() {
+		detection.Masked = d.Impacts.offline
 	}
+	detection.HasSilentLeaders = d.PartitionsKnown() && d.Snapshot.Summary.LeaderUnreachable > 0
 	return detection
+}
+
+func (d *Detector) replaces(p, old *cluster.Problem) bool {
+	replaces := d.kinds.Of(p.Key).Replaces
+	return replaces != nil && replaces(p, old)
 }
 
 // exclusions names the settings that turn off the problems of a subject.
@@ -172,6 +180,11 @@ func (d *Detector) AddWithImpact(p Finding) *Finding {
 	if i.UnderMinISR.Count > i.announcedUnderMinISR && d.Exceeds(alert.UnderMinISR, float64(max(d.Snapshot.Summary.UnderMinISR, i.UnderMinISR.Count))) {
 		p.Conditions = append(p.Conditions, alert.UnderMinISR.Name)
 	}
+	// The cause of missing replicas is usually enough to report them, but not if an override has made them more severe.
+	isMilder := alertstate.IsPage(d.Alerts[alert.UnderReplicated.Name]) && !alertstate.IsPage(d.Alerts[p.Alert])
+	if n := i.UnderReplicated.Count; isMilder && n > 0 && d.Exceeds(alert.UnderReplicated, float64(n)) {
+		p.Conditions = append(p.Conditions, alert.UnderReplicated.Name)
+	}
 	return d.AddFinding(p)
 }
 
@@ -194,6 +207,12 @@ func (d *Detector) IsGroupDeleted(name string) bool {
 
 // PartitionsKnown reports whether the leaders and ISRs are known.
 func (d *Detector) PartitionsKnown() bool { return cluster.KnowsISRs(d.Snapshot) }
+
+// KnowsOnlyLeaders reports whether the metadata is from Kafka before 0.11, which leaves out the replicas of dead brokers.
+func (d *Detector) KnowsOnlyLeaders() bool {
+	s := d.Snapshot
+	return d.Metadata != nil && d.Metadata.LeadersOnly && s.Mode == cluster.ModeZooKeeper && s.IsStatusKnown()
+}
 
 // FillingDisk is a disk that is nearly full, or will soon be.
 type FillingDisk struct {

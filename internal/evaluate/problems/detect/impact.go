@@ -129,7 +129,7 @@ type Impacts struct {
 	// culpritsOf caches findCulprits.
 	culpritsOf func(brokerFault) []alertstate.Culprit
 	// offline counts the offline partitions of each broker, and of each topic that has too few replicas.
-	offline map[alertstate.Culprit]alertstate.OfflineReplicas
+	offline map[alertstate.Culprit]alertstate.Masked
 	// BlockedLeaders lead a partition that is below its minimum ISR.
 	BlockedLeaders map[int32]bool
 }
@@ -154,7 +154,7 @@ func (d *Detector) newImpacts(c circumstances) *Impacts {
 		byCause:        map[cluster.ProblemKey]*Impact{},
 		Outages:        map[cluster.PartitionName]Outage{},
 		Groups:         map[string][]Outage{},
-		offline:        map[alertstate.Culprit]alertstate.OfflineReplicas{},
+		offline:        map[alertstate.Culprit]alertstate.Masked{},
 		BlockedLeaders: map[int32]bool{},
 	}
 	i.sharesOf = cached(i.findShares)
@@ -288,7 +288,7 @@ func (i *Impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 		}
 	}
 	count := func(c alertstate.Culprit) {
-		i.offline[c] = alertstate.OfflineReplicas{Count: i.offline[c].Count + 1, Problem: causes[0]}
+		i.offline[c] = alertstate.Masked{Count: i.offline[c].Count + 1, Problem: causes[0]}
 	}
 	for _, id := range p.Replicas {
 		_, fault := i.faultOf(p, id)

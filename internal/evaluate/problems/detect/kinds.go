@@ -25,6 +25,8 @@ type Kind struct {
 	NeedsNoData string
 	// Culprits returns the servers or topics that cause a problem. If it is nil, these are the problem's brokers.
 	Culprits func(*Detector, *cluster.Problem) []alertstate.Observation
+	// Replaces reports whether a problem is another one than the old one with the same key. It may be nil.
+	Replaces func(p, old *cluster.Problem) bool
 	// Refine changes the problems after all checks and inhibitions have run. It may be nil.
 	Refine func(*Detector)
 	// Finish returns all problems as they are shown, including those that could not be checked. It may be nil.

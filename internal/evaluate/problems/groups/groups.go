@@ -157,7 +157,7 @@ func groupProblem(d *detect.Detector, g *cluster.Group) (p detect.Finding, found
 	}
 	if !g.LateSince.IsZero() {
 		p.Conditions = append(p.Conditions, alert.Lagging.Name)
-		p.LaggingSince = g.DueSince
+		p.EarlierStarts = map[string]time.Time{alert.Lagging.Name: g.DueSince}
 	}
 	lossIsNear := !g.NextLoss.IsZero()
 	switch {

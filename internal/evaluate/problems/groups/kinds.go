@@ -19,9 +19,11 @@ var Kinds = detect.Table{
 	{
 		Name: cluster.KindGroup, Subject: cluster.SubjectGroup, Rank: detect.RankGroup,
 		Check: checkGroups, Sees: seesGroup,
-		Refine:  refineGroups,
-		Alerts:  detect.Alerts{alert.Lagging, alert.WillLoseMessages, alert.LostMessages, alert.MembersMissing},
-		Forbids: detect.ForbidsNothing,
+		Refine: refineGroups,
+		// A group that had stalled and then loses messages has another problem.
+		Replaces: func(p, old *cluster.Problem) bool { return p.State != old.State },
+		Alerts:   detect.Alerts{alert.Lagging, alert.WillLoseMessages, alert.LostMessages, alert.MembersMissing},
+		Forbids:  detect.ForbidsNothing,
 	},
 	{
 		Name: "silent", Subject: cluster.SubjectTopic, Rank: detect.RankGroup,

@@ -41,7 +41,7 @@ var Kinds = detect.Table{
 	},
 	{
 		Name: cluster.KeyEnsemble.Kind, Subject: cluster.SubjectQuorum, Rank: detect.RankEnsemble,
-		Check: checkEnsemble, Sees: seesEnsemble, Culprits: missingServers,
+		Check: checkEnsemble, Sees: seesEnsemble, Culprits: missingServers, Replaces: followsRisk,
 		Alerts:  detect.Alerts{alert.ZooKeeperQuorumLost, alert.ZooKeeperQuorumAtRisk, alert.StatusUnknown, alert.CollectorFailing},
 		Forbids: &detect.Prohibition{IfRecurring: detect.ForbidsHandover, OnlyIfCritical: true},
 	},
@@ -128,6 +128,14 @@ var VoterKinds = detect.Table{
 	},
 }
 
+// followsRisk reports whether ZooKeeper has lost its quorum after a single server, or evenkeel cannot tell any more.
+func followsRisk(p, old *cluster.Problem) bool {
+	if old.Alert != alert.ZooKeeperQuorumAtRisk.Name {
+		return false
+	}
+	return p.Alert == alert.ZooKeeperQuorumLost.Name || p.Alert == alert.StatusUnknown.Name
+}
+
 func seesEpoch(d *detect.Detector, _ *cluster.Problem) bool {
 	return d.Snapshot.Metadata.OK() && !d.Snapshot.EpochUnchecked
 }
@@ -149,7 +157,11 @@ func missingVoters(d *detect.Detector, _ *cluster.Problem) (all []alertstate.Obs
 		return nil
 	}
 	for _, v := range cluster.LateVoters(q) {
-		all = append(all, d.NodeCulprit(cluster.NodeName(v.ID)))
+		o := d.NodeCulprit(cluster.NodeName(v.ID))
+		if v.Behind.Known() {
+			o.LastHealthy = d.Snapshot.Started.Add(-v.Behind.Duration())
+		}
+		all = append(all, o)
 	}
 	return all
 }

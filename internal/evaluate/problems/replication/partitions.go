@@ -9,12 +9,13 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 )
 
 // checkOffline adds the partitions without a leader that no broker's problem explains.
 func checkOffline(d *detect.Detector) {
-	if knowsOnlyLeaders(d) {
+	if d.KnowsOnlyLeaders() {
 		checkLeaderless(d)
 		return
 	}
@@ -27,24 +28,23 @@ func checkOffline(d *detect.Detector) {
 	}
 }
 
-// knowsOnlyLeaders reports whether the metadata is from Kafka before 0.11, which leaves out the replicas of dead brokers.
-func knowsOnlyLeaders(d *detect.Detector) bool {
-	s := d.Snapshot
-	return d.Metadata != nil && d.Metadata.LeadersOnly && s.Mode == cluster.ModeZooKeeper && s.IsStatusKnown()
-}
-
 // checkLeaderless adds all partitions without a leader, because no replicas show which broker is the cause.
 func checkLeaderless(d *detect.Detector) {
 	var names cluster.Names
+	var culprits []alertstate.Observation
 	for t, p := range d.Metadata.Partitions() {
 		if p.LeaderKnown() && p.Leader == cluster.NoLeader {
 			names.AddPartition(cluster.NameOf(t, p))
+			// Only further partitions show that another broker has failed.
+			c := detect.TopicCulprit(t.Name)
+			c.Fault = fmt.Sprint(cluster.NameOf(t, p).Partition)
+			culprits = append(culprits, alertstate.Observation{Culprit: c})
 		}
 	}
 	if names.Count == 0 {
 		return
 	}
-	d.AddFinding(detect.Finding{Count: &names.Count, Tolerated: detect.FailoverPeriod, Problem: cluster.Problem{
+	d.AddFinding(detect.Finding{Count: &names.Count, Culprits: culprits, Tolerated: detect.FailoverPeriod, Problem: cluster.Problem{
 		Text:    "Partitions have no leader",
 		Reason:  "without zookeeper.servers, these brokers do not show where the replicas are",
 		Effects: []cluster.Effect{names.Effect("%s offline", cluster.Partitions(names.Count, "is", "are"))},
@@ -56,7 +56,7 @@ func checkLeaderless(d *detect.Detector) {
 }
 
 func seesOffline(d *detect.Detector, _ *cluster.Problem) bool {
-	return d.PartitionsKnown() || knowsOnlyLeaders(d)
+	return d.PartitionsKnown() || d.KnowsOnlyLeaders()
 }
 
 func seesMinISR(d *detect.Detector, _ *cluster.Problem) bool {

@@ -1,0 +1,73 @@
+package alertstate
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// KeepFiring is how long the alerting rules keep an alert after its last poll.
+const KeepFiring = 5 * time.Minute
+
+// stillFiring is how long Alertmanager may keep an alert after its last poll. It includes a scrape and an evaluation.
+const stillFiring = KeepFiring + 30*time.Second
+
+// report is an alert that is active for a failure.
+type report struct {
+	cluster.AlertState
+	// For differs from the name of the alert only for a stand-in, where it is the failure's own alert.
+	For string `json:"for"`
+	// Broker is [cluster.LaterFailure.Broker].
+	Broker string `json:"broker,omitempty"`
+}
+
+// firing is an alert as Alertmanager knows it.
+type firing struct {
+	AlertKey
+	// First and Last are the polls in which it was firing. An alert that was covered at first fires long after its delay.
+	First  time.Time `json:"first"`
+	Last   time.Time `json:"last"`
+	Report report    `json:"report,omitzero"`
+	// IsLater is true if the alert fired for a failure that had begun behind other alerts.
+	IsLater bool `json:"later,omitempty"`
+	// Outage is zero unless the alert has reported harm.
+	Outage Outage `json:"outage,omitzero"`
+}
+
+func (r *round) hasResolved(f *firing) bool {
+	own := r.table[f.Report.For]
+	// A reload may have disabled the alert or raised its delay, and the clock may have been wrong.
+	if own.Disabled || r.table[f.Name].Disabled || r.now.Before(f.Report.Start.Add(own.After)) || r.now.Before(f.First) {
+		return true
+	}
+	return !r.isActive(f) && r.now.Sub(f.Last) > stillFiring
+}
+
+// isActive is false for an alert that only the alerting rules still keep.
+func (r *round) isActive(f *firing) bool { return f.Last.Equal(r.polled) || f.Last.Equal(r.now) }
+
+func (r *round) fire(c *alertCase, rep report) {
+	key := keyOf(rep.AlertState)
+	f := r.firing[key]
+	if f == nil {
+		f = &firing{AlertKey: key, First: r.now, IsLater: r.isBehindOthers(c)}
+		r.firing[key] = f
+		if rep.Name == r.standIn.Name {
+			r.standIns = append(r.standIns, f)
+		}
+	}
+	f.Last = r.now
+	f.Report = rep
+	f.Report.Stage = ""
+	f.Report.StageSubject = ""
+}
+
+// refresh returns an alert that has fired with its current severity.
+func (r *round) refresh(rep report, c *alertCase) report {
+	if rep.For == c.Alert {
+		rep.Severity = cmp.Or(c.own.Severity, rep.Severity)
+	}
+	rep.Severity = cmp.Or(r.table[rep.Name].Severity, r.table[rep.For].Severity, rep.Severity)
+	return rep
+}

@@ -1,0 +1,103 @@
+package lives
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/evenkeel/evenkeel/exporter/api"
+)
+
+// playOnCall plays steps that are separated by semicolons, and returns the pages that they have sent.
+func playOnCall(t *testing.T, release string, overrides []string, steps string) (pages []string) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLife(t, script{release: release})
+		defer l.stopInstances()
+		l.skipsInvariants = true
+		l.settings.moreOverrides = overrides
+		start(l.evenkeel)
+		w := onCall{life: l}
+		w.follow(strings.Split("poll every 15s; set the retention of payments to 168h; "+steps, "; "))
+		if !l.holds() {
+			t.Error(l.violation)
+		}
+		for _, n := range w.pages {
+			pages = append(pages, n.alert())
+		}
+	})
+	return pages
+}
+
+func TestPages(t *testing.T) {
+	const (
+		laggingPages = "KafkaUnderReplicated: {severity: critical, for: 5m}"
+		standing     = "place topic scratch on brokers 0; set min.insync.replicas of scratch to 2; wait 12m; silence all alerts; "
+		cutOff       = "cut off broker 0; cut off broker 1; cut off broker 2; wait 90s; " +
+			"heal the network of broker 0; heal the network of broker 1; heal the network of broker 2; "
+	)
+	for name, c := range map[string]struct {
+		release   string
+		overrides []string
+		steps     string
+		want      []string
+	}{
+		"all nodes reboot": {
+			release: "4.4",
+			steps: "wait 3m; stop broker 1; stop broker 2; wait 15s; stop broker 0; stop voter 0; stop voter 1; stop voter 2; wait 60s; " +
+				"start all voters; start broker 1; start broker 2; wait 30s; " +
+				"let the replicas of broker 1 lag; let the replicas of broker 2 lag; start broker 0; wait 5m",
+			want: []string{offline},
+		},
+		"an outage recedes in the other order": {
+			release: "3.9",
+			steps:   "grow to 4 brokers; wait 3m; kill broker 1; kill broker 2; wait 6m; kill broker 3; wait 6m; start broker 3; wait 10m",
+			want:    []string{underMinISR, offline},
+		},
+		"a dead broker pages if missing replicas do": {
+			release: "4.4", overrides: []string{laggingPages},
+			steps: "wait 3m; kill broker 1; wait 6m",
+			want:  []string{"KafkaUnderReplicated"},
+		},
+		"a roll is quiet although missing replicas page": {
+			release: "4.4", overrides: []string{laggingPages},
+			steps: "poll every 1m; wait 3m; stop broker 0; wait 195s; start broker 0; wait 30s; stop broker 1; wait 4m; start broker 1; wait 3m",
+		},
+		"announced work is quiet although missing replicas page": {
+			release: "4.4", overrides: []string{laggingPages},
+			steps: "wait 3m; announce 1 for 1h; stop broker 1; wait 20m; start broker 1; wait 3m",
+		},
+		"a roll is quiet beside an old fault, although evenkeel is cut off for a while": {
+			release: "2.8",
+			steps:   standing + "stop broker 1; wait 45s; " + cutOff + "start broker 1; wait 2m; stop broker 2; wait 1m; start broker 2; " + cutOff + "wait 5m",
+			want:    []string{underMinISR},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if got := playOnCall(t, c.release, c.overrides, c.steps); fmt.Sprint(got) != fmt.Sprint(c.want) {
+				t.Errorf("got the pages %v, want %v", got, c.want)
+			}
+		})
+	}
+}
+
+// A broker that stays down has a part in each outage of a crash loop, but does not come and go itself.
+func TestSteadyProblemDoesNotRecur(t *testing.T) {
+	for _, brokers := range []int{3, 24} {
+		synctest.Test(t, func(t *testing.T) {
+			l := newLife(t, script{release: "4.4"})
+			defer l.stopInstances()
+			l.skipsInvariants = true
+			start(l.evenkeel)
+			crashLoop := strings.Repeat("; kill broker 2; wait 90s; start broker 2; wait 60s", 5)
+			w := onCall{life: l}
+			w.follow(strings.Split(fmt.Sprintf("poll every 15s; grow to %d brokers; wait 3m; kill broker 1; wait 3m%s", brokers, crashLoop), "; "))
+			recurring := slices.DeleteFunc(l.evenkeel.report().problems, func(p api.Problem) bool { return !p.Recurring })
+			if len(recurring) != 1 || strings.HasPrefix(recurring[0].Title, "Broker 1 ") || !l.holds() {
+				t.Errorf("with %d brokers, these problems are recurring: %+v. Violation: %v", brokers, recurring, l.violation)
+			}
+		})
+	}
+}
