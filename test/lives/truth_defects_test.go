@@ -46,7 +46,7 @@ func (t *truth) observeDefects() {
 			d.electable = now.Add(time.Minute + t.settings.interval)
 		}
 		for _, id := range p.Replicas {
-			add(!slices.Contains(p.ISR, id), p.Topic.Name, "lacks", id)
+			add(!slices.Contains(p.ISR, id), p.Topic.Name, p.ID, "lacks", id)
 		}
 		add(t.IsUnderMinISR(p), p.Topic.Name, "rejects writes")
 		add(t.IsUnderMinISR(p) && len(p.Replicas) < p.Topic.MinISR, p.Topic.Name, "has too few replicas")
