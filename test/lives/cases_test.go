@@ -65,7 +65,7 @@ func (c savedCase) judge(v *violation) error {
 	}
 }
 
-func playCase(t *testing.T, file string) {
+func playCase(t *testing.T, file string) coverage {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
@@ -74,13 +74,14 @@ func playCase(t *testing.T, file string) {
 	if err != nil {
 		t.Fatalf("%s: %v", file, err)
 	}
-	v, _ := play(t, c.script)
+	v, covered := play(t, c.script)
 	if err := c.judge(v); err != nil {
 		t.Fatal(err)
 	}
 	if v != nil {
 		t.Logf("pending (%s): %s", c.pending, v)
 	}
+	return covered
 }
 
 // TestPending checks that only the violation that it names satisfies a pending case.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 const (
@@ -28,6 +29,12 @@ type alertInvariants struct {
 	// withoutCause contains for how long evenkeel could see that an alert has no cause. It lacks those that never
 	// had one.
 	withoutCause map[string]time.Duration
+	// withCause contains for how long each alert has had a cause in all.
+	withCause map[string]time.Duration
+	// outages contains what each page has reported, or will report if it fires.
+	outages map[string]outage
+	// promises contains the decisions that have not come true yet.
+	promises map[cluster.ProblemKey]promise
 	// differing contains for how long an alert has fired in only one of evenkeel and its twin.
 	differing map[string]time.Duration
 	// hasFired is true for an alert that evenkeel has fired since the last minute in which neither instance fired it.
@@ -39,6 +46,9 @@ type alertInvariants struct {
 func newAlertInvariants() alertInvariants {
 	return alertInvariants{
 		withoutCause: map[string]time.Duration{},
+		withCause:    map[string]time.Duration{},
+		outages:      map[string]outage{},
+		promises:     map[cluster.ProblemKey]promise{},
 		differing:    map[string]time.Duration{},
 	}
 }
@@ -119,16 +129,13 @@ func subjectOf(alert string) string {
 	return subject
 }
 
-var outageStages = []string{offline, underMinISR, "KafkaManyBrokersDown"}
-
 // checkCauses checks that each alert has had a cause. It may outlast that while evenkeel cannot see its subject.
 func (l *life) checkCauses(said report) {
 	withoutCause := l.alerts.withoutCause
 	// The time for which a rule keeps its alert stands still between the last saved state and a start.
 	isStarting := time.Since(l.truth.restarted) <= slack
 	for alert := range withoutCause {
-		isUnknown := l.truth.hides(alert) || l.truth.isRecoveryUnknown(alert)
-		if !isStarting && !isUnknown {
+		if !isStarting && !l.isEndUnknown(alert, said) {
 			withoutCause[alert] += time.Minute
 		}
 	}
@@ -137,29 +144,97 @@ func (l *life) checkCauses(said report) {
 			withoutCause[alert] = 0
 		}
 	}
-	// A page that has fired stays while the outage is in any of its stages.
-	if slices.ContainsFunc(outageStages, func(alert string) bool { return l.truth.causes[alert] || l.truth.hides(alert) }) {
-		for _, n := range l.news.firing {
-			if slices.Contains(outageStages, n.alert()) {
-				withoutCause[n.alert()] = 0
-			}
-		}
-	}
+	l.keepPages(said)
 	clear(l.truth.causes)
+	l.truth.checked = time.Now()
 	// KafkaNewFailure stands for another alert, and may last as long. checkNewFailures checks why it starts.
 	if slices.ContainsFunc(said.alerts(), isClusterWide) {
 		withoutCause[newFailure] = 0
 	}
 	for _, alert := range said.alerts() {
-		if l.truth.overrides(alert, delayField, thresholdField) {
+		if !pagesByDefault(alert) && l.truth.overrides(alert, delayField, thresholdField) {
 			withoutCause[alert] = 0
 		}
-		since, hadCause := withoutCause[alert]
-		if !hadCause {
-			l.violate("false "+alertName(alert), "%s has never had a cause, but %s", alert, said)
+	}
+	for alert, since := range withoutCause {
+		if since == 0 {
+			l.alerts.withCause[alert] += time.Minute
 		}
-		if since > lingering {
+	}
+	for _, alert := range said.alerts() {
+		since, hadCause := withoutCause[alert]
+		switch {
+		case !hadCause:
+			l.violate("false "+alertName(alert), "%s has never had a cause, but %s", alert, said)
+		case !l.acceptsAlert(alert):
 			l.violate("false "+alertName(alert), "%s has had no cause for %s, but %s", alert, since, said)
+		}
+	}
+}
+
+// acceptsAlert reports whether an alert may be firing now.
+func (l *life) acceptsAlert(alert string) bool {
+	since, hadCause := l.alerts.withoutCause[alert]
+	limit := lingering
+	// With another delay, a problem recurs for two of these, once it has been present for as long.
+	if l.truth.overrides(alert, delayField) {
+		limit += min(2*l.truth.longestDelay(alert), l.alerts.withCause[alert])
+	}
+	return hadCause && since <= limit
+}
+
+// isEndUnknown reports whether evenkeel cannot see that the cause of an alert has ended.
+func (l *life) isEndUnknown(alert string, said report) bool {
+	if !l.truth.hides(alert) && !l.truth.isRecoveryUnknown(alert) {
+		return false
+	}
+	// Blindness only excuses a page that evenkeel still has from before.
+	return !pagesByDefault(alert) || said.firesAny([]string{alert}) || l.hasCondition(alert)
+}
+
+// hasCondition reports whether a problem has an alert, even if that is pending or covered.
+func (l *life) hasCondition(alert string) bool {
+	s := l.lastSnapshot()
+	return s == nil || slices.ContainsFunc(s.Problems, func(p cluster.Problem) bool {
+		return slices.Contains(conditionsOf(&p), alertName(alert))
+	})
+}
+
+// outage is what a page has reported.
+type outage struct {
+	brokers []*broker
+	// stages contains the alerts whose causes were last keeping the page.
+	stages []string
+}
+
+// keepPages lets a page stay while a broker that it has reported does any harm that would page by itself. The alerts
+// for a lost quorum or an unreachable cluster report no broker, so they end with their condition.
+func (l *life) keepPages(said report) {
+	harms := l.truth.recentHarms()
+	for page := range l.alerts.outages {
+		if !said.firesAny([]string{page}) && !l.acceptsAlert(page) {
+			delete(l.alerts.outages, page)
+		}
+	}
+	for _, h := range harms {
+		o := l.alerts.outages[h.alert]
+		o.brokers = union(o.brokers, outageOf(h.alert, harms))
+		l.alerts.outages[h.alert] = o
+	}
+	for page, o := range l.alerts.outages {
+		if !said.firesAny([]string{page}) {
+			continue
+		}
+		// evenkeel cannot know that a harm has ended while it is hidden.
+		o.stages = slices.DeleteFunc(o.stages, func(stage string) bool { return !l.isEndUnknown(stage, said) })
+		for _, h := range harms {
+			if h.involves(o.brokers) && l.truth.mayPage(h.alert) && !slices.Contains(o.stages, h.alert) {
+				o.stages = append(o.stages, h.alert)
+			}
+		}
+		l.alerts.outages[page] = o
+		if len(o.stages) > 0 {
+			l.alerts.withoutCause[page] = 0
 		}
 	}
 }

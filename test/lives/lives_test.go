@@ -59,8 +59,19 @@ type results struct {
 	demands map[string]int
 	// explanations counts the seeds that have checked each claim and first step.
 	explanations map[string]int
+	tolerances   map[string]tolerance
 	// shrunken contains the kinds of violations whose steps were printed.
 	shrunken []string
+}
+
+func newResults(t *testing.T) *results {
+	return &results{
+		t:            t,
+		repairs:      map[string]int{},
+		demands:      map[string]int{},
+		explanations: map[string]int{},
+		tolerances:   map[string]tolerance{},
+	}
 }
 
 func (r *results) play(seed uint64) {
@@ -88,6 +99,12 @@ func (r *results) count(covered coverage) {
 	}
 	for what := range covered.explained {
 		r.explanations[what]++
+	}
+	for alert, t := range covered.tolerances {
+		sum := r.tolerances[alert]
+		sum.Minutes += t.Minutes
+		sum.Accepted += t.Accepted
+		r.tolerances[alert] = sum
 	}
 	for _, finding := range covered.repaired {
 		r.repairs[finding]++

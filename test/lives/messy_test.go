@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 )
 
 // placementSteps choose the brokers of partitions, so that faults can be unrelated.
@@ -34,7 +33,7 @@ func (l *life) placeTopic(a arguments) {
 	t.MinISR = min(2, len(brokers))
 	t.Retention = usualRetention
 	l.truth.placedTopics = append(l.truth.placedTopics, t.Name)
-	l.truth.recreated = time.Now()
+	l.truth.allowMixedTopics(t)
 	for i := range brokers {
 		l.AddPartitionOn(t, slices.Concat(brokers[i:], brokers[:i]))
 	}

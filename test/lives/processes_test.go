@@ -26,6 +26,7 @@ type seedResult struct {
 	Repaired      []string
 	Demanded      map[string]bool
 	Explained     map[string]bool
+	Tolerances    map[string]tolerance
 	ComparedPolls int
 }
 
@@ -39,7 +40,13 @@ func playSeed(t *testing.T, seed uint64) (*violation, coverage) {
 	if err != nil {
 		return &violation{kind: crashed, detail: err.Error()}, coverage{}
 	}
-	covered := coverage{repaired: r.Repaired, demanded: r.Demanded, explained: r.Explained, comparedPolls: r.ComparedPolls}
+	covered := coverage{
+		repaired:      r.Repaired,
+		demanded:      r.Demanded,
+		explained:     r.Explained,
+		tolerances:    r.Tolerances,
+		comparedPolls: r.ComparedPolls,
+	}
 	if r.Kind == "" {
 		return nil, covered
 	}
@@ -67,7 +74,13 @@ func playInChild(t *testing.T, seed uint64) (r seedResult, err error) {
 // playAsChild plays a seed for the parent process, and exits. If it returned, its PASS would appear in the parent's output.
 func playAsChild(t *testing.T, seed uint64) {
 	v, covered := play(t, generate(seed))
-	r := seedResult{Repaired: covered.repaired, Demanded: covered.demanded, Explained: covered.explained, ComparedPolls: covered.comparedPolls}
+	r := seedResult{
+		Repaired:      covered.repaired,
+		Demanded:      covered.demanded,
+		Explained:     covered.explained,
+		Tolerances:    covered.tolerances,
+		ComparedPolls: covered.comparedPolls,
+	}
 	if v != nil {
 		r.Kind = v.kind
 		r.Detail = v.detail

@@ -31,7 +31,7 @@ func TestSeeds(t *testing.T) {
 	// If evenkeel panics in a goroutine of its own, the stack trace shows the seed as a label.
 	t.Setenv("GODEBUG", "tracebacklabels=1")
 	next := make(chan uint64)
-	results := &results{t: t, repairs: map[string]int{}, demands: map[string]int{}, explanations: map[string]int{}}
+	results := newResults(t)
 	var workers sync.WaitGroup
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() {
@@ -58,11 +58,13 @@ func TestSeeds(t *testing.T) {
 	for _, what := range slices.Sorted(maps.Keys(results.explanations)) {
 		fmt.Printf("seeds that check %s: %d\n", what, results.explanations[what])
 	}
+	results.reportTolerances()
 	fmt.Printf("polls compared with and without announcements: %d\n", results.comparedPolls)
 	fmt.Printf("%d of %d seeds hold\n", played-results.failed, played)
 }
 
-// TestCases plays the steps that once broke an invariant, or still do. $CASES names another folder to play.
+// TestCases plays the steps that once broke an invariant, or still do. $CASES names another folder to play. It also
+// checks that the oracle would have rejected a false page in nearly all of their minutes.
 func TestCases(t *testing.T) {
 	pattern := filepath.Join(cmp.Or(os.Getenv("CASES"), "testdata"), "*.txt")
 	files, err := filepath.Glob(pattern)
@@ -72,10 +74,12 @@ func TestCases(t *testing.T) {
 	if len(files) == 0 {
 		t.Fatalf("no case matches %s: CASES must be an absolute path, or relative to test/lives", pattern)
 	}
+	results := newResults(t)
+	t.Cleanup(results.checkTolerances)
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
 			t.Parallel()
-			playCase(t, file)
+			results.count(playCase(t, file))
 		})
 	}
 }

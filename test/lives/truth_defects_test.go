@@ -2,6 +2,7 @@ package lives
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 )
@@ -10,6 +11,8 @@ import (
 type defectTruth struct {
 	// present contains the description of each defect.
 	present map[string]bool
+	// changed is when a defect last began or ended.
+	changed time.Time
 	// noticed is the latest time at which evenkeel may first see the newest defect.
 	noticed time.Time
 	// electable is the same for the newest preferred leader that is in sync, but does not lead.
@@ -54,6 +57,9 @@ func (t *truth) observeDefects() {
 	}
 	for request := range t.Failures {
 		add(true, request, "fails")
+	}
+	if !maps.Equal(before, d.present) {
+		d.changed = now
 	}
 	for what := range d.present {
 		if !before[what] {
