@@ -176,6 +176,10 @@ func (l *life) checkCauses(said report) {
 func (l *life) acceptsAlert(alert string) bool {
 	since, hadCause := l.alerts.withoutCause[alert]
 	limit := lingering
+	// The rules only keep a page that has fired. To start, it needs a cause.
+	if pagesByDefault(alert) && !slices.ContainsFunc(l.news.firing, func(n notification) bool { return n.alert() == alert }) {
+		limit = slack
+	}
 	// With another delay, a problem recurs for two of these, once it has been present for as long.
 	if l.truth.overrides(alert, delayField) {
 		limit += min(2*l.truth.longestDelay(alert), l.alerts.withCause[alert])
