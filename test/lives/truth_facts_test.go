@@ -91,10 +91,23 @@ func (t *truth) observeFacts() {
 			t.noteReplica(p, t.Brokers[id])
 		}
 	}
+	t.noteCoordinators()
 	for _, g := range t.Groups {
 		t.noteGroup(g)
 	}
 	f.extend()
+}
+
+// noteCoordinators notes the brokers that are loading their groups. They say so even if the offsets topic is hidden.
+func (t *truth) noteCoordinators() {
+	for p := range t.Cluster.Partitions() {
+		if p.Topic.Name != cluster.OffsetsTopic || p.Leader == cluster.NoLeader {
+			continue
+		}
+		b := t.Brokers[p.Leader]
+		isLoading := b.KeepsLoading || time.Since(p.LeaderSince()) < time.Minute
+		t.facts.noteBroker(isLoading, cluster.ClaimLoadingGroups, b)
+	}
 }
 
 func (t *truth) noteControllers() {
@@ -175,8 +188,6 @@ func (t *truth) noteReplica(p *partition, b *broker) {
 		f.noteBroker(!isInSync && b.Serves(), cannotFetch, b)
 		f.noteBroker(!isInSync && b.Serves() && t.IsOnline(p, b.ID), cluster.ClaimStaleReplica, b)
 	case p.Leader == b.ID:
-		isLoading := b.KeepsLoading || time.Since(p.LeaderSince()) < time.Minute
-		f.noteBroker(isLoading && p.Topic.Name == cluster.OffsetsTopic, cluster.ClaimLoadingGroups, b)
 		f.noteBroker(!t.HasLeader(p), refusesToLead, b)
 	case !isInSync:
 		t.noteFollower(p, b)
