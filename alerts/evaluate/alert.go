@@ -46,6 +46,22 @@ type ruleState struct {
 	// waiting contains the results of PendingExpr. They are only shown, and neither saved nor sent.
 	waiting       map[string]*Alert
 	lastEvaluated time.Time // zero if the rule was never evaluated
+	// stopped is the last evaluation before a restart. It is zero after the next one.
+	stopped time.Time
+}
+
+// backdateEnds lets keep_firing_for count from the stop for the built-in alerts whose problems have ended since. Other
+// rules may only lack samples.
+func (r *ruleState) backdateEnds() {
+	if r.stopped.IsZero() || r.PendingExpr == "" {
+		return
+	}
+	for key, a := range r.alerts {
+		if a.State == Firing && a.KeepFiringSince.IsZero() && r.waiting[key] == nil {
+			a.KeepFiringSince = r.stopped
+		}
+	}
+	r.stopped = time.Time{}
 }
 
 // resume continues the "for" timers after a gap without evaluations. An alert that has ended is not kept for longer, or it

@@ -157,6 +157,7 @@ func (e *Evaluator) evaluateRules(ctx context.Context, p Poll) (changed bool) {
 		if gap := now.Sub(r.lastEvaluated); !r.lastEvaluated.IsZero() && (wasFrozen || gap > e.opts.MaxGap || gap < 0) {
 			r.resume(gap)
 		}
+		r.backdateEnds()
 		r.lastEvaluated = now
 		changed = r.update(active, now) || changed
 	}

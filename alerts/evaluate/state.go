@@ -1,7 +1,6 @@
 package evaluate
 
 import (
-	"cmp"
 	"encoding/gob"
 	"fmt"
 	"io"
@@ -56,17 +55,13 @@ func (e *Evaluator) Restore(saved Saved, now time.Time) {
 		}
 		r := e.rules[i]
 		for _, a := range rule.Alerts {
-			// If the problem of a built-in alert is gone in the first poll, it has ended while evenkeel was not running.
-			// Other rules may only lack samples.
-			if a.State == Firing && r.PendingExpr != "" {
-				a.KeepFiringSince = cmp.Or(a.KeepFiringSince, rule.Looked)
-			}
 			if a.State == Pending || a.State == Firing || a.State == Resolved {
 				r.alerts[a.key()] = &a
 			}
 		}
 		if gap := now.Sub(rule.Looked); gap > 0 {
 			r.resume(gap)
+			r.stopped = rule.Looked
 		}
 		r.lastEvaluated = now
 	}

@@ -123,6 +123,10 @@ func NeedsPartitions(a Alert) bool { return a.needsPartitions }
 // SharesBlame reports whether the condition of an alert can come and go because of another server than its culprit.
 func SharesBlame(a Alert) bool { return a.sharesBlame }
 
+// FollowsAbsence reports whether the condition of an alert can follow from a server being down or behind. For one server,
+// all such conditions are stages of the same fault.
+func FollowsAbsence(a Alert) bool { return a.sharesBlame || a.accompaniesRestarts }
+
 // MaskedBy returns the name of the alert whose condition can replace that of an alert, or "".
 func MaskedBy(a Alert) string { return a.maskedBy }
 

@@ -33,7 +33,8 @@ type Decision struct {
 	Alert string `json:"alert,omitempty"`
 	// Time is when the alert fires or has fired, or when the reason for not alerting should end. It may be zero.
 	Time time.Time `json:"time,omitzero"`
-	// OrEarlier is true if the alert may have been firing before Time, when evenkeel started without its state.
+	// OrEarlier is true if the alert may fire before Time, because earlier occurrences count. It is also true if the alert
+	// may have been firing before evenkeel started without its state.
 	OrEarlier bool `json:"or_earlier,omitempty"`
 }
 
@@ -81,10 +82,10 @@ func DescribeDecision(d Decision, now time.Time) string {
 }
 
 func describeFiring(d Decision, now time.Time) string {
-	if now.Before(d.Time) {
-		return d.Alert + " fires in " + Duration(d.Time.Sub(now))
-	}
 	text := d.Alert + " has been firing since " + TimeOfDay(d.Time, now)
+	if now.Before(d.Time) {
+		text = d.Alert + " fires in " + Duration(d.Time.Sub(now))
+	}
 	if d.OrEarlier {
 		text += " or earlier"
 	}

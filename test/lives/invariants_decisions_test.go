@@ -89,8 +89,7 @@ func (l *life) checkPromise(made promise, p *cluster.Problem, said report) (isSe
 	margin := l.settings.interval + time.Minute
 	if fired, fires := said.firedAt(made.Alert, p.Subject); fires {
 		l.explained[`the decision "fires in"`] = true
-		// "Fires in" only counts the present occurrence, although the earlier ones may add up sooner.
-		if made.Time.Sub(fired) > margin && p.Recurrence == nil {
+		if made.Time.Sub(fired) > margin && !made.OrEarlier {
 			l.violate("early "+made.Alert, "%q should fire %s later, but %s", p.Summary(), made.Time.Sub(fired), said)
 		}
 		return true

@@ -60,6 +60,15 @@ func TestPages(t *testing.T) {
 			steps: "wait 3m; kill broker 1; wait 6m",
 			want:  []string{"KafkaUnderReplicated"},
 		},
+		"the warning stays if the long rule counts only lagging replicas": {
+			release: "4.4", overrides: []string{"KafkaUnderReplicated: {severity: critical, for: 5m, threshold: 1}"},
+			steps: "wait 3m; kill broker 1; wait 12m; expect the alert KafkaBrokerDown",
+		},
+		"an outage outlasts the saved problems": {
+			release: "4.4",
+			steps:   "wait 3m; kill broker 1; kill broker 2; wait 5m; stop evenkeel for 20m; wait 10m",
+			want:    []string{underMinISR},
+		},
 		"a roll is quiet although missing replicas page": {
 			release: "4.4", overrides: []string{laggingPages},
 			steps: "poll every 1m; wait 3m; stop broker 0; wait 195s; start broker 0; wait 30s; stop broker 1; wait 4m; start broker 1; wait 3m",

@@ -16,7 +16,8 @@
 //     Its own alert is the one that it would have on a healthy cluster.
 //   - An occurrence is a period in which a failure is present. A failure with many occurrences is recurring.
 //   - A failure is masked while a worse condition replaces it: an offline partition cannot reject writes.
-//   - Harm is a failure that may make clients fail. An [Outage] is harm without a break, and has one clock.
+//   - Harm is a failure that may make clients fail. An [Outage] is harm without a break, and has one clock. A break
+//     is a poll that shows the partitions, and no harm that is still waiting for its alert.
 //   - An alert is firing for as long as Alertmanager may know it, which is [KeepFiring] beyond its last poll.
 //
 // The rules decide with these:

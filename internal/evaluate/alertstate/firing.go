@@ -31,6 +31,8 @@ type firing struct {
 	Report report    `json:"report,omitzero"`
 	// IsLater is true if the alert fired for a failure that had begun behind other alerts.
 	IsLater bool `json:"later,omitempty"`
+	// IsStaying is true if the alert has last fired only for other stages.
+	IsStaying bool `json:"staying,omitempty"`
 	// Outage is zero unless the alert has reported harm.
 	Outage Outage `json:"outage,omitzero"`
 }
@@ -57,6 +59,8 @@ func (r *round) fire(c *alertCase, rep report) {
 			r.standIns = append(r.standIns, f)
 		}
 	}
+	isFirstCase := !f.Last.Equal(r.now)
+	f.IsStaying = rep.Stage != "" && (isFirstCase || f.IsStaying)
 	f.Last = r.now
 	f.Report = rep
 	f.Report.Stage = ""

@@ -26,7 +26,11 @@ func (r *round) isLater(c *alertCase, fired *firing) bool {
 func (r *round) isSwallowed(c *alertCase) bool {
 	own := r.firing[c.alertKey()]
 	a := r.table[c.Alert]
-	if own == nil || a.Label != "" || alert.HasOneInstance(a) {
+	if own == nil || alert.HasOneInstance(a) {
+		return false
+	}
+	// The alert has already named this subject, unless it is only staying for another stage.
+	if a.Label != "" && !own.IsStaying {
 		return false
 	}
 	// A warning that takes over from a page is no news.

@@ -20,6 +20,8 @@ type unreportedOutage struct {
 	Outage
 	// LastHarm is the last poll in which any of its failures was waiting for an alert.
 	LastHarm time.Time `json:"last_harm"`
+	// WasHidden is true if the cluster has been unreachable or without a quorum during the outage.
+	WasHidden bool `json:"was_hidden,omitempty"`
 }
 
 // minEvidence is how long a failure must last before the clock of its outage can fire its alert. A failover is shorter.
@@ -71,6 +73,7 @@ func (r *round) joinOutage(c *alertCase, by report) {
 		fired.Outage = cmp.Or(fired.Outage, c.Outage)
 	} else if c.Outage.Start.Equal(r.unreported.Start) {
 		r.unreported.LastHarm = r.now
+		r.unreported.WasHidden = r.unreported.WasHidden || r.mayHide(c)
 	}
 }
 
@@ -85,14 +88,22 @@ func (r *round) closeOutage() {
 			return
 		}
 	}
-	// After a controller has returned, it takes a while until the partitions are known, and until dead leaders are replaced.
-	var maxBreak time.Duration
-	if r.d.Masked == nil || r.d.HasSilentLeaders {
-		maxBreak = eventSpread
-	}
-	if r.now.Sub(r.unreported.LastHarm).Abs() > maxBreak {
+	quiet := r.now.Sub(r.unreported.LastHarm).Abs()
+	if quiet > maxUnproven || quiet > 0 && r.provesBreak() {
 		r.unreported = unreportedOutage{}
 	}
+}
+
+// maxUnproven is how long an outage goes on if polls show no harm, but cannot show that clients are fine either.
+const maxUnproven = time.Minute
+
+// provesBreak reports whether a poll without harm shows that clients are fine.
+func (r *round) provesBreak() bool {
+	// A controller that has just returned still lists dead brokers as leaders.
+	if r.unreported.WasHidden && r.d.HasSilentLeaders {
+		return false
+	}
+	return r.d.Masked != nil
 }
 
 // mayStay reports whether an alert stays for the other failures that it has reported, and lets others stay for its own.

@@ -30,9 +30,15 @@ func TestOutageHasOneClock(t *testing.T) {
 		"a break stops the clock of the same failure":        {script: "90s a:rejecting=1; 30s; 5m a:rejecting=1", want: "4 rejecting"},
 		"a short time without partitions is no break":        {script: "60s blind u:quorum=0; 30s blind; 5m a:rejecting=1", want: "2 rejecting"},
 		"a dead leader that is still registered is no break": {script: "60s blind u:unreachable=0; 30s silent; 5m a:offline=1", want: "2 offline"},
-		"a long time without partitions is a break":          {script: "60s blind u:quorum=0; 2m blind; 5m a:rejecting=1", want: "5 rejecting"},
-		"brokers that are down are no harm":                  {script: "90s a:many=1+2; 5m b:offline=3", want: "2.5 offline"},
-		"an unknown status is no harm":                       {script: "4m blind u:unknown=0; 5m a:offline=1", want: "5 offline"},
+		"an unreachable leader alone bridges no break":       {script: "60s a:rejecting=1; 30s silent; 90s a:rejecting=2; 10m", want: ""},
+		"a stop of evenkeel is a break":                      {script: "30s a:rejecting=1; 10m stopped; 60s b:offline=2; 10m", want: ""},
+		"a break stops the clock of a reported failure": {
+			script: "5m q:quorum=1 a:rejecting=1,in=q; 4m; 1m a:rejecting=1; 10m",
+			want:   "1 quorum, 10 resolved quorum",
+		},
+		"a long time without partitions is a break": {script: "60s blind u:quorum=0; 2m blind; 5m a:rejecting=1", want: "5 rejecting"},
+		"brokers that are down are no harm":         {script: "90s a:many=1+2; 5m b:offline=3", want: "2.5 offline"},
+		"an unknown status is no harm":              {script: "4m blind u:unknown=0; 5m a:offline=1", want: "5 offline"},
 		"harm after a page has its own clock": {
 			script: "3m blind u:unreachable=0; 30s a:offline=1; 3m a:rejecting=1",
 			want:   "2 unreachable, 5 rejecting",
@@ -49,6 +55,8 @@ func TestOutageHasOneClock(t *testing.T) {
 
 func TestPageStays(t *testing.T) {
 	const recedes = "12m a:rejecting=1+2,down=1 b:down=2,in=a; 10m b:down=2; 10m"
+	bothCritical := overridden(alert.BrokerDown, makeCritical)
+	bothCritical[alert.UnderReplicated.Name] = overridden(alert.UnderReplicated, makeCritical)[alert.UnderReplicated.Name]
 	allMilder := overridden(alert.Offline, makeWarning)
 	allMilder[alert.UnderMinISR.Name] = overridden(alert.UnderMinISR, makeWarning)[alert.UnderMinISR.Name]
 	for name, c := range map[string]notificationCase{
@@ -72,6 +80,12 @@ func TestPageStays(t *testing.T) {
 			table:  overridden(alert.UnderReplicated, makeCritical),
 			script: "3m a:offline=1; 20m b:lag=1; 10m",
 			want:   "1 offline, 28 resolved offline",
+		},
+		"not for another fault of the broker": {script: "10m a:offline=1; 10m a:offline=1 b:outdated=1", want: "1 offline, 15 outdated"},
+		"without swallowing the next failure of its subject": {
+			table:  bothCritical,
+			script: "12m a:down=1; 20m b:lag=1; 12m a:down=1,lag=1",
+			want:   "10 down a, 42 new down: broker 1",
 		},
 		"if all pages are warnings": {table: allMilder, script: "5m a:offline=1; 10m a:rejecting=1", want: "1 offline"},
 		"until all harm of its own kind has ended": {

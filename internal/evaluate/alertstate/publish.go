@@ -49,8 +49,12 @@ func (r *round) publish(p *Finding) {
 	if fired := r.firing[keyOf(worst.AlertState)]; fired != nil && fired.First.Sub(worst.Fires) > eventSpread {
 		p.Decision.Time = fired.First
 	}
-	// Without its state file, evenkeel cannot know for how long the alert had been firing before.
-	p.Decision.OrEarlier = p.OrEarlier && worst.Start.Sub(r.began) <= eventSpread
+	if r.now.Before(worst.Fires) {
+		p.Decision.OrEarlier = r.mayAddUp[AlertKey{Name: worst.For, Subject: r.members[keyOf(worst.AlertState)][0].Subject}]
+	} else {
+		// Without its state file, evenkeel cannot know for how long the alert had been firing before.
+		p.Decision.OrEarlier = p.OrEarlier && worst.Start.Sub(r.began) <= eventSpread
+	}
 	conditions := p.Alerts
 	p.Alerts = nil
 	for _, a := range all {

@@ -14,7 +14,7 @@ type recorder struct {
 	d *Detection
 	// before contains the failures that were present in the last poll, by alert.
 	before map[AlertKey][]*failure
-	// severe contains the recent failures that may page, by the name of their culprit.
+	// severe contains the recent failures whose pages may stay for the next stage, by the name of their culprit.
 	severe  map[string][]*failure
 	isFound map[*failure]bool
 	cases   []*alertCase
@@ -62,7 +62,8 @@ func (fs *failures) newRecorder(d *Detection) *recorder {
 		if f.IsPresent {
 			r.before[f.alertKey()] = append(r.before[f.alertKey()], f)
 		}
-		if mayStay(d.Alerts[f.Alert]) && !f.IsIndirect && !f.isOver(d.Snapshot.Finished) {
+		a := d.Alerts[f.Alert]
+		if alert.FollowsAbsence(a) && mayStay(a) && !f.IsIndirect && !f.isOver(d.Snapshot.Finished) {
 			r.severe[f.Name] = append(r.severe[f.Name], f)
 		}
 	}
@@ -177,18 +178,16 @@ func (r *recorder) begin(f *failure, condition cluster.AlertState) {
 			f.Began = condition.Start
 		}
 	}
-	// Nobody has been notified of the earlier occurrence, and the break has stopped its clock.
-	if !f.IsReported {
-		f.Outage = Outage{}
-	}
-	// An alert with a subject is about a fault of its own, such as a full disk.
-	if f.Subject == "" {
+	// The break has stopped its clock.
+	f.Outage = Outage{}
+	// An alert with a subject names the server, which may be news.
+	if f.Subject == "" && alert.FollowsAbsence(r.d.Alerts[f.Alert]) {
 		r.inherit(f)
 	}
 }
 
-// inherit lets a failure continue those of its culprit that are as bad or worse. It gets their age, and the page that has
-// reported them. That keeps a recovery from notifying.
+// inherit lets a failure continue an earlier stage of its culprit's fault, unless its alert is more important. It gets
+// the age of that stage, and the page that has reported it. That keeps a recovery from notifying.
 func (r *recorder) inherit(f *failure) {
 	a := r.d.Alerts[f.Alert]
 	for _, earlier := range r.severe[f.Name] {

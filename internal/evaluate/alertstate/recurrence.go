@@ -161,3 +161,14 @@ func (f *failure) hasHeldEnough(d *Detection, a alert.Alert) bool {
 	}
 	return total >= heldDelays*a.After
 }
+
+// withEarlierOccurrences returns the alerts of the failures that have returned, and so may become recurring.
+func (fs *failures) withEarlierOccurrences(table alert.Table) map[AlertKey]bool {
+	all := map[AlertKey]bool{}
+	for _, f := range fs.all {
+		if f.IsPresent && len(f.Occurrences) > 1 && alert.MayRecur(table[f.Alert]) {
+			all[f.alertKey()] = true
+		}
+	}
+	return all
+}

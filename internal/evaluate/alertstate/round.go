@@ -61,6 +61,8 @@ type round struct {
 	namesakes map[string]Culprit
 	// failingSince contains since when each server has been down or behind.
 	failingSince map[string]time.Time
+	// mayAddUp contains the alerts that may fire before their delay, because a failure has had earlier occurrences.
+	mayAddUp map[AlertKey]bool
 	// hiders contains the active alerts that say why problems cannot be checked.
 	hiders []report
 
@@ -86,6 +88,7 @@ func (t *Tracker) decide(d *Detection, present []*Finding) []cluster.Problem {
 		return t.current[c.problem.Key] == nil && !c.IsRecurring && t.firing[c.By] == nil
 	})
 	recurring := r.addRecurringCases(d)
+	r.mayAddUp = t.failures.withEarlierOccurrences(d.Alerts)
 	for _, c := range r.cases {
 		r.setDelay(c)
 	}
@@ -124,6 +127,10 @@ func (t *Tracker) newRound(d *Detection) *round {
 		namesakes:  map[string]Culprit{},
 		active:     map[cluster.ProblemKey][]active{},
 		members:    map[AlertKey][]*failure{},
+	}
+	// Nothing shows that harm has gone on without a break while evenkeel was stopped.
+	if t.saw == nil && r.now.Sub(t.polled) > maxRestart {
+		t.unreported = unreportedOutage{}
 	}
 	maps.DeleteFunc(t.firing, func(_ AlertKey, f *firing) bool { return r.hasResolved(f) })
 	for _, f := range t.failures.all {

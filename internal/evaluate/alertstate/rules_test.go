@@ -17,7 +17,7 @@ import (
 var shortNames = map[string]*alert.Alert{
 	"offline": alert.Offline, "rejecting": alert.UnderMinISR, "many": alert.ManyBrokersDown, "down": alert.BrokerDown,
 	"lag": alert.UnderReplicated, "disk": alert.LogDirOffline, "quorum": alert.NoController, "new": alert.NewFailure,
-	"unreachable": alert.ClusterUnreachable, "unknown": alert.StatusUnknown,
+	"unreachable": alert.ClusterUnreachable, "unknown": alert.StatusUnknown, "outdated": alert.MetadataOutdated,
 }
 
 func shorten(text string) string {
@@ -93,7 +93,8 @@ func describe(p *Finding, kind, value string, now time.Time) {
 	}
 }
 
-// play plays phases such as "5m a:offline=1; 10m a:rejecting=1" with a poll every 30 seconds. It returns the minutes in
+// play plays phases such as "5m a:offline=1; 10m a:rejecting=1" with a poll every 30 seconds, except in one such as "5m stopped".
+// It returns the minutes in
 // which alerts start and resolve in Alertmanager, and the last problems.
 func play(t *testing.T, table alert.Table, script string, restarts bool) (string, []cluster.Problem) {
 	t.Helper()
@@ -107,6 +108,11 @@ func play(t *testing.T, table alert.Table, script string, restarts bool) (string
 		length, err := time.ParseDuration(words[0])
 		if err != nil {
 			t.Fatal(err)
+		}
+		if slices.Contains(words, "stopped") {
+			tracker = restart(t, tracker.Save(current, clustertest.T0.Add(at-30*time.Second)), clustertest.T0.Add(at+length))
+			at += length
+			continue
 		}
 		for end := at + length; at < end; at += 30 * time.Second {
 			d := detect(table, at, words[1:])
@@ -192,6 +198,7 @@ func TestDecisions(t *testing.T) {
 		{longOutages + "10m", cluster.RulePassed, "no alert: it has been reported, and has not returned since"},
 		{"5m b:offline=1; 30s b:offline=1 a:offline=2", cluster.RuleNewFailure, "new fires in 60 s"},
 		{blips + "30s", cluster.RuleRecurring, "rejecting has been firing since 03:11 UTC, because the problem keeps recurring"},
+		{"5m a:down=1; 1m; 90s a:down=1", cluster.RulePending, "down fires in 9 min or earlier"},
 		{"390s a:down=1", cluster.RulePending, "down fires in 4 min"},
 	} {
 		_, current := play(t, overridden(alert.LogDirOffline, turnOff), c.script, false)

@@ -26,7 +26,7 @@ func (d *Detector) observe(p *alertstate.Finding, condition cluster.AlertState) 
 		// Lag never counts as a new failure. A group that is losing messages is already behind, even if evenkeel can
 		// only prove the lag later.
 		all[0].IsIndirect = condition.Name == alert.Lagging.Name
-	case p.Culprits != nil:
+	case p.Culprits != nil && condition.Name != alert.UnderReplicated.Name:
 		all = slices.Clone(p.Culprits)
 	}
 	if d.accompaniesRestarts(condition.Name) && condition.Subject == "" {

@@ -180,12 +180,17 @@ func (d *Detector) AddWithImpact(p Finding) *Finding {
 	if i.UnderMinISR.Count > i.announcedUnderMinISR && d.Exceeds(alert.UnderMinISR, float64(max(d.Snapshot.Summary.UnderMinISR, i.UnderMinISR.Count))) {
 		p.Conditions = append(p.Conditions, alert.UnderMinISR.Name)
 	}
-	// The cause of missing replicas is usually enough to report them, but not if an override has made them more severe.
-	isMilder := alertstate.IsPage(d.Alerts[alert.UnderReplicated.Name]) && !alertstate.IsPage(d.Alerts[p.Alert])
-	if n := i.UnderReplicated.Count; isMilder && n > 0 && d.Exceeds(alert.UnderReplicated, float64(n)) {
+	if i.UnderReplicated.Count > 0 && d.pagesForMissingReplicas() {
 		p.Conditions = append(p.Conditions, alert.UnderReplicated.Name)
 	}
 	return d.AddFinding(p)
+}
+
+// pagesForMissingReplicas reports whether the alert for their cause may be too mild or too slow, because of an override.
+func (d *Detector) pagesForMissingReplicas() bool {
+	a := d.Alerts[alert.UnderReplicated.Name]
+	// With a custom threshold, the long rule only counts the replicas of running brokers, so it must not cover the others.
+	return alertstate.IsPage(a) && a.Threshold == alert.UnderReplicated.Threshold
 }
 
 // IsReported reports whether an alert has already reported a culprit.
