@@ -5,10 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/evenkeel/evenkeel/alerts"
-	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
@@ -58,10 +56,8 @@ func (v *view) shardLabel() string {
 	return ""
 }
 
-// reports returns whether this shard reports a problem. Only the first shard knows about maintenance, so the others
-// keep to their groups and topics, and to themselves. Only a topic's own shard sees that its logs were truncated.
 func (v *view) reports(isOfGroupOrTopic bool, name string) bool {
-	return v.exposition.cfg.Shard.First() || isOfGroupOrTopic || name == alert.UncleanElection.Name || strings.HasPrefix(name, "Evenkeel")
+	return problems.IsOfShard(v.exposition.cfg.Shard.First(), isOfGroupOrTopic, name)
 }
 
 func (v *view) ownProblems() []cluster.Problem {

@@ -48,6 +48,8 @@ type Cluster struct {
 	Rebalance Rebalance      `json:"rebalance,omitzero"`
 	Alerts    evaluate.Saved `json:"alerts,omitempty"`
 	EventLog  recent.Saved   `json:"event_log,omitzero"`
+	// Recorded is the last poll that the incidents have observed. Their own file is only written when they change.
+	Recorded time.Time `json:"recorded,omitzero"`
 }
 
 // Rebalance is the state of automatic elections in a cluster.
@@ -85,6 +87,8 @@ type File struct {
 	err      error             // of the last write, or why the file is not used
 	writing  time.Time         // when the write in progress began; zero if there is none
 
+	records records
+
 	changed chan struct{}   // to write the file soon
 	flushes chan chan error // to write it now
 	closing chan struct{}
@@ -114,6 +118,7 @@ func Open(path string, log *slog.Logger) (*File, error) {
 	f.closing = make(chan struct{})
 	f.closed = make(chan struct{})
 	go f.run()
+	f.startRecords()
 	return f, nil
 }
 
@@ -269,10 +274,15 @@ func (f *File) Close(clusters []string) {
 		return
 	}
 	close(f.closing)
-	select {
-	case <-f.closed:
-	case <-time.After(timeouts.StateWrite):
-		f.log.Error("State file not written", "err", f.hangs())
+	close(f.records.closing)
+	deadline := time.After(timeouts.StateWrite)
+	for _, closed := range []chan struct{}{f.closed, f.records.closed} {
+		select {
+		case <-closed:
+		case <-deadline:
+			f.log.Error("State file not written", "err", f.hangs())
+			return
+		}
 	}
 }
 

@@ -41,7 +41,11 @@ func (w *Watcher) useRebalancer() {
 		Poll:        w.PollNow,
 		Log:         w.log,
 		Maintenance: saved.State.Maintenance,
-		Record:      func(at time.Time, text string) { recent.AddOnce(w.History, at, text) },
+		Record: func(at time.Time, text string) {
+			if recent.AddOnce(w.History, at, text) {
+				w.incidents.AddEvent(at, text, nil)
+			}
+		},
 		Journal: rebalance.NewJournal(saved.Runs, func(runs []rebalance.Run) {
 			_ = save(func(r *state.Rebalance) { r.Runs = runs }) // logged; elections do not depend on the disk
 		}),

@@ -144,6 +144,7 @@ func (w *Watcher) Handle(r poll.Result) {
 	w.reader.Observe(r.Snapshot)
 	w.History.Observe(r.Snapshot)
 	w.logChanges(r)
+	w.record(r)
 	if w.Rebalancer != nil {
 		w.Rebalancer.Observe(r.Snapshot)
 	}
@@ -186,6 +187,7 @@ func (w *Watcher) save(r poll.Result) {
 		c.Addresses = w.Config.Addresses()
 		c.Memory = saved
 		c.EventLog = eventLog
+		c.Recorded = r.Snapshot.Finished
 		c.Rebalance.WasOnlyMember = wasOnlyMember
 	})
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
 	"github.com/evenkeel/evenkeel/internal/read/writeprobe"
+	"github.com/evenkeel/evenkeel/internal/report/incidents"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
 	"github.com/evenkeel/evenkeel/internal/report/recent"
 	"github.com/evenkeel/evenkeel/internal/util/memory"
@@ -60,6 +61,7 @@ type Watcher struct {
 	exposition *collectors.Exposition
 	alerts     Alerts
 	state      *state.File
+	incidents  *incidents.Record
 	log        *slog.Logger
 	events     chan cluster.Trigger // start a poll
 	pollNow    chan chan<- *cluster.Snapshot
@@ -104,6 +106,7 @@ func New(cfg config.Cluster, file *state.File, encoder *metrics.Encoder, alerts 
 		alerts:     alerts,
 		log:        log,
 		state:      file,
+		incidents:  state.Incidents(file, cfg.Name),
 		events:     make(chan cluster.Trigger, 1),
 		pollNow:    make(chan chan<- *cluster.Snapshot),
 		changes:    make(chan func()),

@@ -2,6 +2,7 @@ package problems
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -43,6 +44,12 @@ func SubjectOf(key cluster.ProblemKey) cluster.ProblemSubject { return kinds.Of(
 func ConcernsAllOwners(key cluster.ProblemKey) bool {
 	subject := SubjectOf(key)
 	return subject != cluster.SubjectGroup && subject != cluster.SubjectTopic
+}
+
+// IsOfShard reports whether a shard reports a problem with some alert. Only the first shard knows about maintenance, so
+// the others keep to their groups and topics, and to themselves. Only a topic's own shard sees that its logs were truncated.
+func IsOfShard(isFirst, isOfGroupOrTopic bool, name string) bool {
+	return isFirst || isOfGroupOrTopic || name == alert.UncleanElection.Name || strings.HasPrefix(name, "Evenkeel")
 }
 
 // OwnerOf returns the owner of a problem's group or topic, or "".

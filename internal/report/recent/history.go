@@ -83,15 +83,16 @@ func AddAbout(h *History, brokers []int32, at time.Time, text string, problem bo
 	h.limitEvents()
 }
 
-// AddOnce adds an event that may be reported late and repeatedly, such as a command to another instance.
-func AddOnce(h *History, at time.Time, text string) {
+// AddOnce adds an event that may be reported late and repeatedly, such as a command to another instance. It reports
+// whether the event is new.
+func AddOnce(h *History, at time.Time, text string) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	text = shorten(text)
 	if i := slices.IndexFunc(h.events, func(e Event) bool { return e.At.Equal(at) && e.Text == text }); i >= 0 {
 		// The state file does not record this.
 		h.events[i].isCommand = true
-		return
+		return false
 	}
 	i := len(h.events)
 	for i > 0 && h.events[i-1].At.After(at) {
@@ -99,6 +100,7 @@ func AddOnce(h *History, at time.Time, text string) {
 	}
 	h.events = slices.Insert(h.events, i, Event{At: at, Text: text, isCommand: true})
 	h.limitEvents()
+	return true
 }
 
 // limitEvents makes room at the cost of the busiest hour, or else of the oldest events.

@@ -33,7 +33,7 @@ func checkGroups(d *detect.Detector) {
 	}
 	for g := range cluster.AllGroups(groups) {
 		if g.WasUsedBriefly {
-			if lag, _ := waitingMessages(g, d.Metadata); lag > 0 {
+			if lag, _ := WaitingMessages(g, d.Metadata); lag > 0 {
 				d.Add(briefGroupProblem(g))
 			}
 		}
@@ -41,7 +41,7 @@ func checkGroups(d *detect.Detector) {
 			continue
 		}
 		if p, ok := groupProblem(d, g); ok {
-			if lag, isComplete := waitingMessages(g, d.Metadata); lag > 0 {
+			if lag, isComplete := WaitingMessages(g, d.Metadata); lag > 0 {
 				addWaitingMessages(&p, lag, isComplete)
 			}
 			d.AddFinding(p)
@@ -270,9 +270,9 @@ func stuckSince(g *cluster.Group, now time.Time) time.Time {
 	return g.CommitsChanged
 }
 
-// waitingMessages returns the number of messages that are waiting for the group, and whether the lag of every partition
+// WaitingMessages returns the number of messages that are waiting for the group, and whether the lag of every partition
 // is known.
-func waitingMessages(g *cluster.Group, metadata *cluster.TopicMetadata) (sum int64, isComplete bool) {
+func WaitingMessages(g *cluster.Group, metadata *cluster.TopicMetadata) (sum int64, isComplete bool) {
 	isComplete = true
 	for _, offsets := range g.Topics {
 		topic := metadata.Topic(offsets.Topic)

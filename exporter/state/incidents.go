@@ -1,0 +1,184 @@
+package state
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/report/incidents"
+)
+
+// incidentsSuffix and the name of a cluster are appended to the path of the state file for its incidents. They have a
+// file and a writer of their own, so that they can never cost a pause, and so that a rollback leaves them alone.
+const incidentsSuffix = ".incidents-"
+
+// damagedSuffix is appended to a record that cannot be read.
+const damagedSuffix = ".damaged"
+
+// records contains the incidents of each cluster, and writes them.
+type records struct {
+	mu  sync.Mutex
+	all map[string]*incidents.Record
+	// changed, closing and closed are nil if the records are not written.
+	changed chan struct{}
+	closing chan struct{}
+	closed  chan struct{}
+}
+
+func incidentsSuffixOf(cluster string) string {
+	name := url.PathEscape(cluster)
+	// A file name has at most 255 bytes.
+	if len(name) > 100 {
+		name = fmt.Sprintf("%x", sha256.Sum256([]byte(cluster)))
+	}
+	return incidentsSuffix + name + ".jsonl"
+}
+
+// ReadIncidents reads the stored incidents of a cluster. The error is [fs.ErrNotExist] if there are none.
+func ReadIncidents(f *File, cluster string) (*incidents.Record, error) {
+	if f.path == "" {
+		return nil, fs.ErrNotExist
+	}
+	path := f.path + incidentsSuffixOf(cluster)
+	info, err := os.Stat(path)
+	if err != nil {
+		return nil, err
+	}
+	// Opening a named pipe would block.
+	if !info.Mode().IsRegular() || info.Size() > incidents.MaxFileBytes {
+		return nil, fmt.Errorf("%s is not a regular file of at most %d MiB", path, incidents.MaxFileBytes>>20)
+	}
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	record, err := incidents.Decode(data, f.Cluster(cluster).Recorded)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return record, nil
+}
+
+// Incidents returns the record of a cluster, which it reads on the first call. A damaged one is set aside.
+func Incidents(f *File, cluster string) *incidents.Record {
+	f.records.mu.Lock()
+	defer f.records.mu.Unlock()
+	if record := f.records.all[cluster]; record != nil {
+		return record
+	}
+	record, err := ReadIncidents(f, cluster)
+	if err != nil {
+		record = &incidents.Record{}
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		record.AddNote(time.Now(), f.setAside(cluster, err))
+	}
+	if f.records.changed == nil {
+		record.SetStorageNote("The incidents are only kept in memory, because evenkeel has no state file that it can write.")
+	} else if f.ephemeral != nil {
+		record.SetStorageNote(ephemeralNote)
+	}
+	if f.records.all == nil {
+		f.records.all = map[string]*incidents.Record{}
+	}
+	f.records.all[cluster] = record
+	return record
+}
+
+const ephemeralNote = "The incidents will be lost with this container, because the state file is not on a persistent volume."
+
+// setAside renames a record that cannot be read, and returns a note about it.
+func (f *File) setAside(cluster string, cause error) string {
+	path := f.path + incidentsSuffixOf(cluster)
+	note := "Earlier incidents could not be read: " + cause.Error() + "."
+	if f.records.changed != nil && os.Rename(path, path+damagedSuffix) == nil {
+		note += " The file was renamed to " + filepath.Base(path) + damagedSuffix + "."
+	}
+	f.log.Warn("Failed to read incidents: starting without them", "kafka_cluster", cluster, "err", cause)
+	return note
+}
+
+// SaveIncidents writes the records whose changes are due, in the background.
+func SaveIncidents(f *File) {
+	select {
+	case f.records.changed <- struct{}{}:
+	default:
+	}
+}
+
+func (f *File) startRecords() {
+	f.records.changed = make(chan struct{}, 1)
+	f.records.closing = make(chan struct{})
+	f.records.closed = make(chan struct{})
+	go func() {
+		defer close(f.records.closed)
+		hasFailed := map[string]bool{}
+		for {
+			select {
+			case <-f.records.changed:
+				f.writeRecords(hasFailed, func(r *incidents.Record) bool { return r.NeedsSaving(time.Now()) })
+			case <-f.records.closing:
+				f.writeRecords(hasFailed, (*incidents.Record).HasChanges)
+				f.removeExpiredRecords()
+				return
+			}
+		}
+	}()
+}
+
+func (f *File) writeRecords(hasFailed map[string]bool, isDue func(*incidents.Record) bool) {
+	f.records.mu.Lock()
+	all := maps.Clone(f.records.all)
+	f.records.mu.Unlock()
+	for cluster, record := range all {
+		if !isDue(record) {
+			continue
+		}
+		// If the disk is full, the state file gets the first free space.
+		err := f.Err()
+		if err == nil {
+			err = writeFile(f.path, incidentsSuffixOf(cluster), record.Encode())
+		}
+		note := ""
+		if f.ephemeral != nil {
+			note = ephemeralNote
+		}
+		if err != nil {
+			note = "The latest incidents are only kept in memory: " + err.Error() + "."
+			record.RetrySaving(time.Now())
+		}
+		if err != nil && !hasFailed[cluster] && f.Err() == nil {
+			f.log.Warn("Failed to write incidents", "kafka_cluster", cluster, "err", err)
+		}
+		hasFailed[cluster] = err != nil
+		record.SetStorageNote(note)
+	}
+}
+
+// removeExpiredRecords removes the files of clusters that have not been monitored for longer than incidents are kept.
+func (f *File) removeExpiredRecords() {
+	f.records.mu.Lock()
+	isUsed := map[string]bool{}
+	for cluster := range f.records.all {
+		isUsed[filepath.Base(f.path)+incidentsSuffixOf(cluster)] = true
+	}
+	f.records.mu.Unlock()
+	entries, _ := os.ReadDir(filepath.Dir(f.path))
+	for _, entry := range entries {
+		if isUsed[entry.Name()] || !strings.HasPrefix(entry.Name(), filepath.Base(f.path)+incidentsSuffix) {
+			continue
+		}
+		if info, err := entry.Info(); err == nil && time.Since(info.ModTime()) > incidents.Retention {
+			// The next stop tries again.
+			_ = os.Remove(filepath.Join(filepath.Dir(f.path), entry.Name()))
+		}
+	}
+}

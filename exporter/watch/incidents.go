@@ -1,0 +1,50 @@
+package watch
+
+import (
+	"fmt"
+	"runtime/debug"
+	"time"
+
+	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
+	"github.com/evenkeel/evenkeel/internal/report/incidents"
+)
+
+// IncidentsOf returns the record of a watcher's cluster.
+func IncidentsOf(w *Watcher) *incidents.Record { return w.incidents }
+
+// record adds a poll to the incidents, and logs the alerts that have fired or resolved. A bug here must not fail the poll.
+func (w *Watcher) record(r poll.Result) {
+	now := r.Snapshot.Finished
+	defer func() {
+		if v := recover(); v != nil {
+			w.log.Error("Failed to record incidents", "err", fmt.Errorf("panic: %v", v), "stack", string(debug.Stack()))
+			w.incidents.Abandon(now)
+			w.incidents.AddNote(now, "Because of a bug in evenkeel, some incidents are incomplete or split. Its log has the details.")
+		}
+	}()
+	sent := w.incidents.Observe(r.Snapshot, w.Config.Shard.First())
+	for i, event := range r.Events {
+		w.incidents.AddEvent(now, event, analysis.EventBrokers(r, i))
+	}
+	for i := range sent {
+		w.logAlert(&sent[i])
+	}
+	if w.incidents.NeedsSaving(time.Now()) {
+		state.SaveIncidents(w.state)
+	}
+}
+
+func (w *Watcher) logAlert(n *incidents.Notification) {
+	attrs := []any{"alert", n.Name, "severity", n.Severity}
+	if n.Subject != "" {
+		attrs = append(attrs, "subject", n.Subject)
+	}
+	attrs = append(attrs, "incident", n.Incident)
+	if n.Resolved.IsZero() {
+		w.log.Warn("Alert fired", attrs...)
+		return
+	}
+	w.log.Info("Alert resolved", attrs...)
+}

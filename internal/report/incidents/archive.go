@@ -1,0 +1,156 @@
+package incidents
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+const (
+	// maxArchiveBytes leaves a megabyte of the record's five for the live incidents.
+	maxArchiveBytes = 4 << 20
+	// An incident above largeBytes loses most of its names and alerts before one that has alerted is dropped.
+	largeBytes = 32 << 10
+	keptNames  = 20
+)
+
+// archived is an incident in its encoded form. The garbage collector runs after each poll, and would otherwise have to
+// follow all of its pointers.
+type archived struct {
+	id string
+	// start and end are Unix times.
+	start, end  int64
+	worth       worth
+	isShortened bool
+	data        []byte
+	// described is set instead of the other fields for a live incident in a list.
+	described *Incident
+}
+
+// worth says which incidents are dropped first if there is no room.
+type worth uint8
+
+const (
+	hadNoAlert worth = iota
+	hadAlert
+	hadPage
+)
+
+func worthOf(in *Incident) worth {
+	switch {
+	case len(in.Alerts) == 0:
+		return hadNoAlert
+	case in.Severity == cluster.SeverityCritical.String():
+		return hadPage
+	default:
+		return hadAlert
+	}
+}
+
+// archive contains the incidents that cannot change any more.
+type archive struct {
+	// all is sorted by ID, and so by start.
+	all  []archived
+	size int
+	// firstEnd is the earliest end, as a Unix time.
+	firstEnd int64
+	// droppedUntil is the latest end of an incident that was dropped for lack of room.
+	droppedUntil time.Time
+}
+
+func encode(in *Incident) archived {
+	// Only a time beyond the year 9999 cannot be encoded, and decode skips the empty result.
+	data, _ := json.Marshal(in)
+	return archived{id: in.ID, start: in.Start.Unix(), end: in.End.Unix(), worth: worthOf(in), data: data}
+}
+
+// decode returns nil if the data is invalid.
+func (a *archived) decode() *Incident {
+	var in Incident
+	if json.Unmarshal(a.data, &in) != nil {
+		return nil
+	}
+	return &in
+}
+
+func (a *archive) search(id string) (int, bool) {
+	return slices.BinarySearchFunc(a.all, id, func(known archived, id string) int { return strings.Compare(known.id, id) })
+}
+
+func (a *archive) find(id string) *archived {
+	if i, found := a.search(id); found {
+		return &a.all[i]
+	}
+	return nil
+}
+
+func (a *archive) add(in *Incident) {
+	if encoded := encode(in); encoded.data != nil {
+		a.insert(encoded)
+	}
+}
+
+func (a *archive) insert(encoded archived) {
+	i, _ := a.search(encoded.id)
+	a.all = slices.Insert(a.all, i, encoded)
+	a.size += len(encoded.data)
+	a.firstEnd = min(cmp.Or(a.firstEnd, encoded.end), encoded.end)
+	for a.size > maxArchiveBytes {
+		a.makeRoom()
+	}
+}
+
+// makeRoom drops the oldest incident of the least worth. If that has alerted, it first shortens a large one instead.
+func (a *archive) makeRoom() {
+	least := slices.MinFunc(a.all, func(x, y archived) int { return cmp.Compare(x.worth, y.worth) })
+	if least.worth != hadNoAlert && a.shortenOne() {
+		return
+	}
+	i, _ := a.search(least.id)
+	a.size -= len(least.data)
+	a.all = slices.Delete(a.all, i, i+1)
+	if end := time.Unix(least.end, 0).UTC(); end.After(a.droppedUntil) {
+		a.droppedUntil = end
+	}
+}
+
+func (a *archive) shortenOne() bool {
+	for i := range a.all {
+		large := &a.all[i]
+		if len(large.data) <= largeBytes || large.isShortened {
+			continue
+		}
+		in := large.decode()
+		in.Groups = in.Groups.limit(keptNames)
+		in.Topics = in.Topics.limit(keptNames)
+		if more := len(in.Alerts) - keptNames; more > 0 && in.Scope != ScopeCluster {
+			in.Alerts = in.Alerts[:keptNames]
+			in.MoreAlerts += more
+		}
+		a.size -= len(large.data)
+		*large = encode(in)
+		large.isShortened = true
+		a.size += len(large.data)
+		return true
+	}
+	return false
+}
+
+// dropBefore drops the incidents that have ended before some time, and reports whether there were any.
+func (a *archive) dropBefore(limit time.Time) bool {
+	if len(a.all) == 0 || a.firstEnd >= limit.Unix() {
+		return false
+	}
+	a.all = slices.DeleteFunc(a.all, func(old archived) bool { return old.end < limit.Unix() })
+	a.size = 0
+	a.firstEnd = 0
+	for _, kept := range a.all {
+		a.size += len(kept.data)
+		a.firstEnd = min(cmp.Or(a.firstEnd, kept.end), kept.end)
+	}
+	return true
+}

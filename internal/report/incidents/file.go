@@ -1,0 +1,156 @@
+package incidents
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"time"
+)
+
+// MaxFileBytes is the size above which a file cannot be a record.
+const MaxFileBytes = 16 << 20
+
+// formatVersion rises when older releases would misread the file, not when a field is added.
+const formatVersion = 1
+
+// maxLiveBytes limits the first line of the file, so that the file can be read again whatever happens in the cluster.
+const maxLiveBytes = MaxFileBytes - maxArchiveBytes - 1<<20
+
+// head is the first line of the file. Each further line is an archived incident.
+type head struct {
+	Version int `json:"version"`
+	header
+	DroppedUntil time.Time `json:"dropped_until,omitzero"`
+	// Archived is the number of further lines.
+	Archived int       `json:"archived"`
+	Live     []*live   `json:"live,omitempty"`
+	Members  []*member `json:"members,omitempty"`
+	Firing   []*firing `json:"firing,omitempty"`
+}
+
+// HasChanges reports whether anything has changed since the record was saved.
+func (r *Record) HasChanges() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return !r.saveAt.IsZero()
+}
+
+// Encode returns a function that writes the record as it is now, without holding up polls. The record counts as saved.
+// Call RetrySaving if it is not.
+func (r *Record) Encode() func(io.Writer) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.saveAt = time.Time{}
+	first, err := r.encodeHead()
+	lines := [][]byte{first}
+	for i := range r.archive.all {
+		lines = append(lines, r.archive.all[i].data)
+	}
+	return func(w io.Writer) error {
+		for _, line := range lines {
+			if err == nil {
+				_, err = w.Write(line)
+			}
+			if err == nil {
+				_, err = io.WriteString(w, "\n")
+			}
+		}
+		return err
+	}
+}
+
+// RetrySaving marks the record as changed after it could not be saved.
+func (r *Record) RetrySaving(now time.Time) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.saveBy(now.Add(saveTimeline))
+}
+
+var errTooMuch = errors.New("too many problems are going on at once")
+
+func (r *Record) encodeHead() ([]byte, error) {
+	h := head{
+		Version:      formatVersion,
+		header:       r.header,
+		DroppedUntil: r.archive.droppedUntil,
+		Archived:     len(r.archive.all),
+		Live:         r.live,
+		Members:      slices.SortedFunc(maps.Values(r.members), compareMembers),
+		Firing:       slices.SortedFunc(maps.Values(r.firing), compareFiring),
+	}
+	data, err := json.Marshal(h)
+	if len(data) > maxLiveBytes {
+		return nil, errTooMuch
+	}
+	return data, err
+}
+
+// Decode reads a record. The time is that of the last poll that it has observed, which may be later than the file, or
+// zero.
+func Decode(data []byte, lastPoll time.Time) (*Record, error) {
+	first, rest, _ := bytes.Cut(data, []byte("\n"))
+	var h head
+	if err := json.Unmarshal(first, &h); err != nil {
+		return nil, fmt.Errorf("line 1: %w", err)
+	}
+	if h.Version != formatVersion {
+		return nil, fmt.Errorf("it has version %d of the format, and this release reads version %d", h.Version, formatVersion)
+	}
+	r := &Record{header: h.header, members: map[findingKey]*member{}, firing: map[alertKey]*firing{}}
+	if lastPoll.After(r.LastPoll) {
+		r.LastPoll = lastPoll
+	}
+	r.archive.droppedUntil = h.DroppedUntil
+	n := 0
+	for line := range bytes.Lines(rest) {
+		n++
+		// A copy lets the garbage collector free each incident by itself.
+		a := archived{data: bytes.Clone(bytes.TrimSpace(line))}
+		in := a.decode()
+		if in == nil || !r.isValid(in) || in.End.IsZero() {
+			return nil, fmt.Errorf("line %d is not an incident", n+1)
+		}
+		r.archive.insert(archived{id: in.ID, start: in.Start.Unix(), end: in.End.Unix(), worth: worthOf(in), data: a.data})
+	}
+	if n != h.Archived {
+		return nil, fmt.Errorf("it has %d of %d incidents", n, h.Archived)
+	}
+	if !r.restoreLive(&h) {
+		return nil, errors.New("line 1 is inconsistent")
+	}
+	return r, nil
+}
+
+func (r *Record) isValid(in *Incident) bool {
+	return in.ID != "" && !r.hasID(in.ID) && len(in.Problems) > 0 && !slices.Contains(in.Problems, nil)
+}
+
+func (r *Record) restoreLive(h *head) bool {
+	byID := map[string]*live{}
+	for _, in := range h.Live {
+		if in == nil || !r.isValid(&in.Incident) || len(in.Timeline) > maxEntries {
+			return false
+		}
+		byID[in.ID] = in
+		r.live = append(r.live, in)
+	}
+	for _, m := range h.Members {
+		if m == nil || byID[m.Incident] == nil {
+			return false
+		}
+		m.in = byID[m.Incident]
+		r.members[m.Key] = m
+	}
+	for _, f := range h.Firing {
+		if f == nil || byID[f.Incident] == nil {
+			return false
+		}
+		f.in = byID[f.Incident]
+		r.firing[f.key()] = f
+	}
+	return true
+}

@@ -1,0 +1,183 @@
+// Package incidents records what has happened in a cluster during the last 30 days, and whom it has notified. It only
+// observes: nothing that decides may read it.
+//
+// An incident is an outage, or a problem outside one, from its start to its end. Each poll yields findings, which are
+// the problems worth recording (findings.go). A new finding joins a recent incident or starts one (grouping.go), and is
+// then a member of it until a poll no longer has it. Once nothing can join an incident any more, it moves to the
+// archive (archive.go).
+package incidents
+
+import (
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// Summary is an incident as a list shows it.
+type Summary struct {
+	// ID identifies the incident in the record of one cluster and instance. It begins with the start in UTC.
+	ID string `json:"id"`
+	// Title names the cause at its worst.
+	Title string `json:"title"`
+	// Severity is the worst severity: `critical`, `warning` or `info`. Planned work is `info`.
+	Severity string `json:"severity"`
+	// IsPlanned is true for announced maintenance or orderly restarts that have caused no harm and no alert.
+	IsPlanned bool `json:"planned,omitempty"`
+	// Start is when the first problem began.
+	Start time.Time `json:"start"`
+	// OrEarlier is true if the incident may have started before `start`.
+	OrEarlier bool `json:"or_earlier,omitempty"`
+	// End is when a poll found that the last problem was gone. It is omitted while the incident goes on.
+	End time.Time `json:"end,omitzero"`
+	// EndedAfter is set if evenkeel did not see the end. The incident has then ended between this time and `end`.
+	EndedAfter time.Time `json:"ended_after,omitzero"`
+	// Brokers holds the IDs of the brokers that had a problem.
+	Brokers []int32 `json:"brokers,omitempty"`
+	// Groups holds the consumer groups that had a problem, or were waiting for the outage to end.
+	Groups Names `json:"groups,omitzero"`
+	// Topics holds the topics that had a problem, were offline or rejected writes.
+	Topics Names `json:"topics,omitzero"`
+	// Owners holds the owners of the groups or topics. It is omitted if the incident concerns all owners.
+	Owners []string `json:"owners,omitempty"`
+	// Scope is `cluster`, `groups`, `topics` or `risk`.
+	Scope Scope `json:"scope"`
+	// Peaks holds the effects at their worst.
+	Peaks Peaks `json:"peaks,omitzero"`
+	// Alerts holds the alerts that have fired, the oldest first, with at most 100 of each name.
+	Alerts []Alert `json:"alerts,omitempty"`
+	// MoreAlerts is the number of alerts that are not listed.
+	MoreAlerts int `json:"more_alerts,omitempty"`
+	// Outcome names the alerts that have fired, or says why none has.
+	Outcome string `json:"outcome"`
+}
+
+// Incident is an outage, or a problem outside one, from its start to its end.
+type Incident struct {
+	Summary
+	// Problems holds the problems of the incident, the worst first, with at most 20 of each kind.
+	Problems []*Problem `json:"problems"`
+	// MoreProblems is the number of problems that are not listed.
+	MoreProblems int `json:"more_problems,omitempty"`
+	// Timeline holds up to 100 entries, the oldest first. If there were more, one entry counts those left out.
+	Timeline []Entry `json:"timeline"`
+	// Gaps holds the periods in which evenkeel was not running or could not see, the oldest first.
+	Gaps []Gap `json:"gaps,omitempty"`
+}
+
+// Scope says what an incident is about. Only findings of the same scope share an incident.
+type Scope string
+
+// The scopes. ScopeCluster includes the servers, and evenkeel itself.
+const (
+	ScopeCluster Scope = "cluster"
+	ScopeGroups  Scope = "groups"
+	ScopeTopics  Scope = "topics"
+	ScopeRisk    Scope = "risk"
+)
+
+// Names is a list of groups or topics.
+type Names struct {
+	// Names holds the names in alphabetical order. A list of incidents has only the first ten.
+	Names []string `json:"names"`
+	// More is the number of names that are not listed.
+	More int `json:"more,omitempty"`
+}
+
+// Peaks are the highest values during an incident. Each is omitted if it was zero or unknown.
+type Peaks struct {
+	// OfflinePartitions counts the partitions without a leader in the whole cluster.
+	OfflinePartitions int `json:"offline_partitions,omitempty"`
+	// UnderMinISRPartitions counts the partitions that rejected writes in the whole cluster.
+	UnderMinISRPartitions int `json:"under_min_isr_partitions,omitempty"`
+	// UnderReplicatedPartitions counts the partitions that lacked a replica in the whole cluster.
+	UnderReplicatedPartitions int `json:"under_replicated_partitions,omitempty"`
+	// LagMessages is the highest lag of any of the groups.
+	LagMessages int64 `json:"lag_messages,omitempty"`
+	// LagSeconds is the highest age of an unread message.
+	LagSeconds float64 `json:"lag_seconds,omitempty"`
+}
+
+// Problem is a problem as it was at its worst.
+type Problem struct {
+	// Key identifies the problem.
+	Key cluster.ProblemKey `json:"key"`
+	// Severity is the worst severity of the problem.
+	Severity string `json:"severity"`
+	// Title is what was wrong.
+	Title string `json:"title"`
+	// Reason is why, as far as evenkeel knew.
+	Reason string `json:"reason,omitempty"`
+	// Effects holds the effects, the most important first.
+	Effects []string `json:"effects,omitempty"`
+	// Start is when the problem first began.
+	Start time.Time `json:"start"`
+	// End is when it was last found to be gone. It is omitted while the problem goes on.
+	End time.Time `json:"end,omitzero"`
+	// Returns counts how often the problem came back after it had ended.
+	Returns int `json:"returns,omitempty"`
+	// Rule is the name of the [rule] that decided whether the problem alerts, or `exempt` for a group.
+	Rule cluster.AlertRule `json:"rule"`
+	// Alert is the alert that the rule was about.
+	Alert string `json:"alert,omitempty"`
+	// Exemption says why a group was exempt from its objective.
+	Exemption string `json:"exemption,omitempty"`
+	// Decision says in words which alert has reported the problem, or why none has.
+	Decision string `json:"decision"`
+}
+
+// ruleExempt is the rule of a group that is behind, but has an exemption.
+const ruleExempt cluster.AlertRule = "exempt"
+
+// Alert is an alert that has fired.
+type Alert struct {
+	// Name is the name of the alert.
+	Name string `json:"name"`
+	// Subject is the value of the alert's label, such as a broker ID or group name.
+	Subject string `json:"subject,omitempty"`
+	// Severity is the value of the severity label.
+	Severity string `json:"severity"`
+	// Owner is the value of the owner label.
+	Owner string `json:"owner,omitempty"`
+	// Fired is the end of the poll in which the alert began to fire.
+	Fired time.Time `json:"fired"`
+	// Resolved is five minutes after its last cause was gone. It is omitted until then.
+	Resolved time.Time `json:"resolved,omitzero"`
+	// ResolvedAfter is set if the alert resolved while evenkeel was not running, between this time and `resolved`.
+	ResolvedAfter time.Time `json:"resolved_after,omitzero"`
+}
+
+// Entry is something that happened during an incident.
+type Entry struct {
+	// At is the time of the command, or of the poll that found the change.
+	At time.Time `json:"at"`
+	// Kind is `problem`, `change`, `recovery`, `alert`, `resolved`, `event` or `omitted`.
+	Kind EntryKind `json:"kind"`
+	// Text is what happened.
+	Text string `json:"text"`
+	// Omitted is the number of entries that this one replaces.
+	Omitted int `json:"omitted,omitempty"`
+}
+
+// EntryKind is the kind of an entry in a timeline.
+type EntryKind string
+
+// A problem starts, changes and recovers. An event is a change in the cluster or an operator's command.
+const (
+	EntryProblem  EntryKind = "problem"
+	EntryChange   EntryKind = "change"
+	EntryRecovery EntryKind = "recovery"
+	EntryAlert    EntryKind = "alert"
+	EntryResolved EntryKind = "resolved"
+	EntryEvent    EntryKind = "event"
+	EntryOmitted  EntryKind = "omitted"
+)
+
+// Gap is a period of which evenkeel knows nothing, or not everything.
+type Gap struct {
+	// From is the last poll before the gap.
+	From time.Time `json:"from"`
+	// To is the first poll after the gap. It is omitted while the gap goes on.
+	To time.Time `json:"to,omitzero"`
+	// WasRunning is true if evenkeel could not see, and false if it was not running.
+	WasRunning bool `json:"was_running,omitempty"`
+}

@@ -1,0 +1,203 @@
+package incidents
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// The number of incidents in a list, by default and at most.
+const (
+	DefaultLimit = 50
+	MaxLimit     = 500
+)
+
+// listedNames limits the groups, topics and alerts of an incident in a list.
+const listedNames = 10
+
+// Filter selects incidents. Its zero value selects the newest.
+type Filter struct {
+	// Since leaves out the incidents that had ended by then.
+	Since time.Time
+	// At selects the incidents that were going on, or whose alerts were firing, within that minute.
+	At time.Time
+	// Broker may be nil.
+	Broker *int32
+	Group  string
+	Topic  string
+	// Owner selects the incidents of an owner, and those that concern all owners.
+	Owner string
+	// Search contains words that must all occur in an incident, in any case.
+	Search string
+	// Before is [List.Next] of the previous list.
+	Before string
+	Limit  int
+}
+
+// List is a part of the record.
+type List struct {
+	// Incidents holds the incidents, the newest first. Each has at most ten groups, topics and alerts.
+	Incidents []Summary `json:"incidents"`
+	// Next is the value of `before` for the next page. It is omitted on the last page.
+	Next string `json:"next,omitempty"`
+	// RecordedSince is the first poll of the record, or 30 days ago if that is later.
+	RecordedSince time.Time `json:"recorded_since,omitzero"`
+	// LastPoll is the last poll that was recorded.
+	LastPoll time.Time `json:"last_poll,omitzero"`
+	// Downtimes holds the periods in which evenkeel was not running, the newest first.
+	Downtimes []Gap `json:"downtimes,omitempty"`
+	// Notes says what the record lacks, or that it is not being saved.
+	Notes []string `json:"notes,omitempty"`
+}
+
+// List returns the incidents that match a filter.
+func (r *Record) List(f Filter) List {
+	r.mu.Lock()
+	list := r.emptyList(f)
+	candidates := slices.Clone(r.archive.all)
+	for _, in := range r.live {
+		candidates = append(candidates, archived{id: in.ID, described: in.describe()})
+	}
+	r.mu.Unlock()
+
+	// Decoding takes long, so it happens without the lock, which polls need.
+	slices.SortFunc(candidates, func(a, b archived) int { return strings.Compare(b.id, a.id) })
+	limit := min(cmp.Or(max(f.Limit, 0), DefaultLimit), MaxLimit)
+	for i := range candidates {
+		in := f.match(&candidates[i])
+		if in == nil {
+			continue
+		}
+		if len(list.Incidents) == limit {
+			list.Next = list.Incidents[limit-1].ID
+			break
+		}
+		list.Incidents = append(list.Incidents, in.brief())
+	}
+	return list
+}
+
+func (r *Record) emptyList(f Filter) List {
+	list := List{Incidents: []Summary{}, RecordedSince: r.Since, LastPoll: r.LastPoll}
+	if limit := r.LastPoll.Add(-Retention); !r.Since.IsZero() && r.Since.Before(limit) {
+		list.RecordedSince = limit
+	}
+	for _, g := range slices.Backward(r.Downtimes) {
+		if f.includes(g.From, g.To) {
+			list.Downtimes = append(list.Downtimes, g)
+		}
+	}
+	if r.storageNote != "" {
+		list.Notes = append(list.Notes, r.storageNote)
+	}
+	for _, n := range r.Notes {
+		list.Notes = append(list.Notes, n.Text)
+	}
+	if until := r.archive.droppedUntil; until.After(list.RecordedSince) {
+		list.Notes = append(list.Notes, "The record is full. Some incidents until "+cluster.InUTC(until)+" were dropped, first those without alerts.")
+	}
+	return list
+}
+
+// Find returns an incident, or nil.
+func (r *Record) Find(id string) *Incident {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if i := slices.IndexFunc(r.live, func(in *live) bool { return in.ID == id }); i >= 0 {
+		return r.live[i].describe()
+	}
+	if found := r.archive.find(id); found != nil {
+		return found.decode()
+	}
+	return nil
+}
+
+func (in *Incident) brief() Summary {
+	s := in.Summary
+	s.Groups = s.Groups.limit(listedNames)
+	s.Topics = s.Topics.limit(listedNames)
+	if more := len(s.Alerts) - listedNames; more > 0 {
+		s.Alerts = s.Alerts[:listedNames]
+		s.MoreAlerts += more
+	}
+	return s
+}
+
+// includes reports whether the times of a filter select a period. Its end may be zero.
+func (f *Filter) includes(start, end time.Time) bool {
+	if !f.At.IsZero() && !start.Before(f.At.Add(time.Minute)) {
+		return false
+	}
+	return end.IsZero() || !end.Before(f.Since) && !end.Before(f.At)
+}
+
+// match returns an incident if the filter selects it, and otherwise nil.
+func (f *Filter) match(a *archived) *Incident {
+	if f.Before != "" && a.id >= f.Before {
+		return nil
+	}
+	in := a.described
+	if in == nil && f.mayMatch(a) {
+		in = a.decode()
+	}
+	if in == nil || !f.includes(in.Start, in.lastActivity()) || !f.matchesSubjects(in) || !f.matchesSearch(in) {
+		return nil
+	}
+	return in
+}
+
+// mayMatch rules out most incidents without decoding them.
+func (f *Filter) mayMatch(a *archived) bool {
+	if !f.includes(time.Unix(a.start, 0), time.Unix(a.end, 0).Add(maxPause)) {
+		return false
+	}
+	if f.Broker != nil && !bytes.Contains(a.data, []byte(`"brokers":`)) {
+		return false
+	}
+	return !slices.ContainsFunc([]string{f.Group, f.Topic}, func(name string) bool {
+		quoted, _ := json.Marshal(shortenName(name))
+		return name != "" && !bytes.Contains(a.data, quoted)
+	})
+}
+
+// lastActivity returns when an incident has ended and its alerts have resolved, or zero.
+func (in *Incident) lastActivity() time.Time {
+	last := in.End
+	for i := range in.Alerts {
+		if resolved := in.Alerts[i].Resolved; !last.IsZero() && resolved.After(last) {
+			last = resolved
+		}
+	}
+	return last
+}
+
+func (f *Filter) matchesSubjects(in *Incident) bool {
+	switch {
+	case f.Broker != nil && !slices.Contains(in.Brokers, *f.Broker):
+		return false
+	case f.Group != "" && !slices.Contains(in.Groups.Names, shortenName(f.Group)):
+		return false
+	case f.Topic != "" && !slices.Contains(in.Topics.Names, shortenName(f.Topic)):
+		return false
+	}
+	concernsAll := in.Scope == ScopeCluster || in.Scope == ScopeRisk
+	return f.Owner == "" || concernsAll || slices.Contains(in.Owners, f.Owner)
+}
+
+func (f *Filter) matchesSearch(in *Incident) bool {
+	words := strings.Fields(strings.ToLower(f.Search))
+	if len(words) == 0 {
+		return true
+	}
+	texts := slices.Concat([]string{in.ID, in.Title, in.Severity, in.Outcome}, in.Groups.Names, in.Topics.Names, in.Owners)
+	for _, p := range in.Problems {
+		texts = append(texts, p.Title, p.Reason)
+	}
+	text := strings.ToLower(strings.Join(texts, "\n"))
+	return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, word) })
+}

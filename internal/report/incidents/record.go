@@ -1,0 +1,200 @@
+package incidents
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// Retention is how long an incident is kept after its end.
+const Retention = 30 * 24 * time.Hour
+
+// The record should be saved this soon after a change. A group that stays behind has a new peak in every poll, which is
+// not worth writing megabytes for.
+const (
+	saveNow      = 0
+	saveTimeline = time.Minute
+	savePeaks    = 15 * time.Minute
+)
+
+const (
+	maxDowntimes = 100
+	maxNotes     = 5
+)
+
+// Record contains the incidents of one cluster. It is safe for concurrent use, and its zero value is empty.
+type Record struct {
+	mu sync.Mutex
+	header
+	// live contains the incidents that can still change, the oldest first.
+	live    []*live
+	archive archive
+	members map[findingKey]*member
+	firing  map[alertKey]*firing
+	// troubledSince contains since when groups without an alert have been stopped or falling behind.
+	troubledSince map[string]time.Time
+	// recentEvents may lead up to an incident that has not started yet.
+	recentEvents []event
+	// hasPolled is false until this process has recorded a poll.
+	hasPolled bool
+	// saveAt is when the record should be saved, or zero if it has not changed.
+	saveAt time.Time
+	// storageNote says why the record is not being saved.
+	storageNote string
+}
+
+// header is what a record knows about itself.
+type header struct {
+	Since     time.Time `json:"since,omitzero"`
+	LastPoll  time.Time `json:"last_poll,omitzero"`
+	Downtimes []Gap     `json:"downtimes,omitempty"`
+	Notes     []note    `json:"notes,omitempty"`
+}
+
+type note struct {
+	At   time.Time `json:"at"`
+	Text string    `json:"text"`
+}
+
+// Notification is an alert that has fired or resolved in a poll.
+type Notification struct {
+	Alert
+	Incident string
+}
+
+// pass adds one poll to a record.
+type pass struct {
+	*Record
+	s            *cluster.Snapshot
+	now          time.Time
+	isFirstShard bool
+	// restarting contains the nodes that are down or catching up.
+	restarting []string
+	// waiting contains the groups that an outage has stopped.
+	waiting map[string]bool
+	// isOvertaken contains the old findings whose problems describe a later failure.
+	isOvertaken map[findingKey]bool
+	// isBlind contains the incidents with a member that the poll could not check.
+	isBlind map[*live]bool
+	sent    []Notification
+}
+
+// Observe records a poll, and returns the alerts that have fired or resolved in it. Shards other than the first record
+// only their groups and topics.
+func (r *Record) Observe(s *cluster.Snapshot, isFirstShard bool) []Notification {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.members == nil {
+		r.members = map[findingKey]*member{}
+		r.firing = map[alertKey]*firing{}
+	}
+	p := &pass{
+		Record:       r,
+		s:            s,
+		now:          s.Finished,
+		isFirstShard: isFirstShard,
+		restarting:   restartingNodes(s),
+		waiting:      map[string]bool{},
+		isOvertaken:  map[findingKey]bool{},
+		isBlind:      map[*live]bool{},
+	}
+	p.noteStart()
+	findings := p.find()
+	p.updateMembers(findings)
+	p.updateAlerts(findings)
+	p.updateIncidents()
+	p.expire()
+	r.LastPoll = p.now
+	r.hasPolled = true
+	return p.sent
+}
+
+// noteStart records the first poll of a record, or the time in which evenkeel was not running.
+func (p *pass) noteStart() {
+	if p.Since.IsZero() {
+		p.Since = p.now
+		p.change(saveNow)
+	}
+	if p.hasPolled || p.LastPoll.IsZero() || !p.now.After(p.LastPoll) {
+		return
+	}
+	downtime := Gap{From: p.LastPoll, To: p.now}
+	p.Downtimes = append(p.Downtimes[max(len(p.Downtimes)-maxDowntimes+1, 0):], downtime)
+	for _, in := range p.live {
+		if in.End.IsZero() {
+			in.addGap(downtime)
+		}
+	}
+	p.change(saveNow)
+}
+
+// expire archives the incidents that cannot change any more, and drops what is too old.
+func (p *pass) expire() {
+	hasAlert := map[*live]bool{}
+	for _, f := range p.firing {
+		hasAlert[f.in] = true
+	}
+	p.live = slices.DeleteFunc(p.live, func(in *live) bool {
+		if in.End.IsZero() || hasAlert[in] || p.now.Sub(in.End).Abs() <= maxPause {
+			return false
+		}
+		p.archive.add(in.describe())
+		return true
+	})
+	limit := p.now.Add(-Retention)
+	if p.archive.dropBefore(limit) {
+		p.change(savePeaks)
+	}
+	p.Downtimes = slices.DeleteFunc(p.Downtimes, func(g Gap) bool { return g.To.Before(limit) })
+	p.Notes = slices.DeleteFunc(p.Notes, func(n note) bool { return n.At.Before(limit) })
+}
+
+func (p *pass) change(delay time.Duration) { p.saveBy(p.now.Add(delay)) }
+
+func (r *Record) saveBy(at time.Time) {
+	if r.saveAt.IsZero() || at.Before(r.saveAt) {
+		r.saveAt = at
+	}
+}
+
+// NeedsSaving reports whether the record has changes that should not wait any longer.
+func (r *Record) NeedsSaving(now time.Time) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	// The clock may have been set back.
+	return !r.saveAt.IsZero() && (!now.Before(r.saveAt) || r.saveAt.Sub(now) > savePeaks)
+}
+
+// AddNote adds something that readers should know about the record, such as that a part of it is lost.
+func (r *Record) AddNote(at time.Time, text string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.Notes = append(r.Notes[max(len(r.Notes)-maxNotes+1, 0):], note{At: at, Text: shorten(text)})
+	r.saveBy(at)
+}
+
+// SetStorageNote says why the record is not being saved. It is empty if it is.
+func (r *Record) SetStorageNote(text string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.storageNote = text
+}
+
+// Abandon archives the live incidents after a bug may have left them half updated. Their problems start new ones.
+func (r *Record) Abandon(now time.Time) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	live := r.live
+	r.live = nil
+	r.members = nil
+	r.firing = nil
+	for _, in := range live {
+		if in.End.IsZero() {
+			in.End = now
+			in.EndedAfter = r.LastPoll
+		}
+		r.archive.add(&in.Incident)
+	}
+}

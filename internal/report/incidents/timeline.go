@@ -1,0 +1,177 @@
+package incidents
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+const (
+	maxEntries = 100
+	// keptEntries at each end of a timeline are never left out, because they show the cause and the outcome.
+	keptEntries = 25
+	maxGaps     = 20
+	// eventMargin is how long before or after an incident an event may be related to it, as an announcement or an election.
+	eventMargin = 10 * time.Minute
+	// maxTextBytes and maxNameBytes keep the record small, however long the names and errors from the cluster are.
+	maxTextBytes = 500
+	maxNameBytes = 250
+	maxNames     = 6000
+)
+
+type event struct {
+	Entry
+	brokers []int32
+}
+
+// AddEvent adds a change in the cluster or an operator's command to the incidents that it may be related to. The brokers
+// may be nil. An event that is added again is ignored.
+func (r *Record) AddEvent(at time.Time, text string, brokers []int32) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	e := event{Entry: Entry{At: at, Kind: EntryEvent, Text: shorten(text)}, brokers: brokers}
+	r.recentEvents = append(r.recentEvents[max(len(r.recentEvents)-keptEntries+1, 0):], e)
+	for _, in := range r.live {
+		if in.addEvent(e) {
+			r.saveBy(r.LastPoll.Add(saveTimeline))
+		}
+	}
+}
+
+// addEvent reports whether an event is new and related to the incident.
+func (in *live) addEvent(e event) bool {
+	if in.Scope != ScopeCluster || in.Start.Sub(e.At) > eventMargin {
+		return false
+	}
+	if !in.End.IsZero() && e.At.Sub(in.End) > eventMargin {
+		return false
+	}
+	// A fault that has been standing for long only has the events of its own brokers.
+	isOwn := slices.ContainsFunc(e.brokers, func(id int32) bool { return slices.Contains(in.Brokers, id) })
+	if !isOwn && e.At.Sub(in.Changed) > maxStandstill {
+		return false
+	}
+	if slices.ContainsFunc(in.Timeline, func(known Entry) bool { return known.At.Equal(e.At) && known.Text == e.Text }) {
+		return false
+	}
+	in.add(e.Entry)
+	return true
+}
+
+// add adds an entry to the timeline, and makes room for it at the cost of the least important one in the middle.
+func (in *live) add(e Entry) {
+	e.Text = shorten(e.Text)
+	i := len(in.Timeline)
+	for i > 0 && in.Timeline[i-1].At.After(e.At) {
+		i--
+	}
+	in.Timeline = slices.Insert(in.Timeline, i, e)
+	for len(in.Timeline) > maxEntries {
+		in.omitOne()
+	}
+}
+
+// omitted lists the kinds of entries in the order in which they are left out.
+var omitted = []EntryKind{EntryEvent, EntryChange, EntryRecovery, EntryProblem, EntryResolved, EntryAlert}
+
+func (in *live) omitOne() {
+	middle := in.Timeline[keptEntries : len(in.Timeline)-keptEntries]
+	for _, kind := range omitted {
+		i := slices.IndexFunc(middle, func(e Entry) bool { return e.Kind == kind })
+		if i < 0 {
+			continue
+		}
+		i += keptEntries
+		counter := slices.IndexFunc(in.Timeline, func(e Entry) bool { return e.Kind == EntryOmitted })
+		if counter < 0 {
+			counter = i
+			in.Timeline[i] = Entry{At: in.Timeline[i].At, Kind: EntryOmitted}
+		}
+		in.Timeline[counter].Omitted++
+		in.Timeline[counter].Text = cluster.Plural(in.Timeline[counter].Omitted, "entry", "entries") + " of minor importance left out"
+		if counter != i {
+			in.Timeline = slices.Delete(in.Timeline, i, i+1)
+		}
+		return
+	}
+}
+
+// addGap adds a gap. If there are too many, it drops one in the middle.
+func (in *live) addGap(g Gap) {
+	n := len(in.Gaps)
+	if n > 0 && in.Gaps[n-1].To.IsZero() {
+		in.Gaps[n-1].To = g.From
+	}
+	if n < maxGaps {
+		in.Gaps = append(in.Gaps, g)
+		return
+	}
+	in.Gaps = append(slices.Delete(in.Gaps, maxGaps/2, maxGaps/2+1), g)
+}
+
+// setBlind begins or ends a gap in which evenkeel cannot see, and reports whether it has.
+func (in *live) setBlind(isBlind bool, lastPoll, now time.Time) bool {
+	n := len(in.Gaps)
+	wasBlind := n > 0 && in.Gaps[n-1].To.IsZero()
+	switch {
+	case isBlind == wasBlind:
+		return false
+	case wasBlind:
+		in.Gaps[n-1].To = now
+	case n > 0 && in.Gaps[n-1].To.Equal(now):
+		in.addGap(Gap{From: now, WasRunning: true})
+	default:
+		in.addGap(Gap{From: lastPoll, WasRunning: true})
+	}
+	return true
+}
+
+// end ends an incident. If that is the first poll after a gap, nobody has seen the end.
+func (in *live) end(now time.Time) {
+	in.End = now
+	in.setBlind(false, now, now)
+	unseen := now
+	for _, g := range slices.Backward(in.Gaps) {
+		if g.To.Equal(unseen) {
+			unseen = g.From
+			in.EndedAfter = unseen
+		}
+	}
+	if !in.EndedAfter.IsZero() && in.EndedAfter.Before(in.Start) {
+		in.EndedAfter = in.Start
+	}
+}
+
+func (n *Names) add(name string) {
+	i, found := slices.BinarySearch(n.Names, name)
+	switch {
+	case found:
+	case len(n.Names) < maxNames:
+		n.Names = slices.Insert(n.Names, i, name)
+	default:
+		// Without their names, further ones cannot be told apart.
+		n.More = 1
+	}
+}
+
+// limit returns at most some of the names.
+func (n Names) limit(most int) Names {
+	if len(n.Names) <= most {
+		return n
+	}
+	return Names{Names: slices.Clone(n.Names[:most]), More: n.More + len(n.Names) - most}
+}
+
+func shorten(text string) string { return cut(text, maxTextBytes) }
+
+func shortenName(name string) string { return cut(name, maxNameBytes) }
+
+// cut also replaces invalid UTF-8, which would not survive JSON.
+func cut(text string, most int) string {
+	if len(text) > most {
+		return strings.ToValidUTF8(text[:most], "") + "…"
+	}
+	return strings.ToValidUTF8(text, "?")
+}
