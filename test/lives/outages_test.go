@@ -10,8 +10,8 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/api"
 )
 
-// playOnCall plays steps that are separated by semicolons, and returns the pages that they have sent.
-func playOnCall(t *testing.T, release string, overrides []string, steps string) (pages []string) {
+// watchOnCall plays steps that are separated by semicolons, and then checks the result.
+func watchOnCall(t *testing.T, release string, overrides []string, steps string, check func(*onCall)) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLife(t, script{release: release})
 		defer l.stopInstances()
@@ -23,6 +23,13 @@ func playOnCall(t *testing.T, release string, overrides []string, steps string) 
 		if !l.holds() {
 			t.Error(l.violation)
 		}
+		check(&w)
+	})
+}
+
+// playOnCall returns the pages that some steps send.
+func playOnCall(t *testing.T, release string, overrides []string, steps string) (pages []string) {
+	watchOnCall(t, release, overrides, steps, func(w *onCall) {
 		for _, n := range w.pages {
 			pages = append(pages, n.alert())
 		}
@@ -95,17 +102,11 @@ func TestPages(t *testing.T) {
 // A broker that stays down has a part in each outage of a crash loop, but does not come and go itself.
 func TestSteadyProblemDoesNotRecur(t *testing.T) {
 	for _, brokers := range []int{3, 24} {
-		synctest.Test(t, func(t *testing.T) {
-			l := newLife(t, script{release: "4.4"})
-			defer l.stopInstances()
-			l.skipsInvariants = true
-			start(l.evenkeel)
-			crashLoop := strings.Repeat("; kill broker 2; wait 90s; start broker 2; wait 60s", 5)
-			w := onCall{life: l}
-			w.follow(strings.Split(fmt.Sprintf("poll every 15s; grow to %d brokers; wait 3m; kill broker 1; wait 3m%s", brokers, crashLoop), "; "))
+		crashLoop := strings.Repeat("; kill broker 2; wait 90s; start broker 2; wait 60s", 5)
+		watchOnCall(t, "4.4", nil, fmt.Sprintf("grow to %d brokers; wait 3m; kill broker 1; wait 3m%s", brokers, crashLoop), func(l *onCall) {
 			recurring := slices.DeleteFunc(l.evenkeel.report().problems, func(p api.Problem) bool { return !p.Recurring })
-			if len(recurring) != 1 || strings.HasPrefix(recurring[0].Title, "Broker 1 ") || !l.holds() {
-				t.Errorf("with %d brokers, these problems are recurring: %+v. Violation: %v", brokers, recurring, l.violation)
+			if len(recurring) != 1 || strings.HasPrefix(recurring[0].Title, "Broker 1 ") {
+				t.Errorf("with %d brokers, these problems are recurring: %+v", brokers, recurring)
 			}
 		})
 	}

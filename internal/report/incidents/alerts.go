@@ -63,6 +63,7 @@ func (p *pass) updateAlerts(findings []*finding) {
 	for _, f := range findings {
 		for _, a := range f.alerts {
 			if p.now.Before(a.Fires) {
+				p.notePending(a)
 				continue
 			}
 			if states == nil {
@@ -82,6 +83,13 @@ func (p *pass) updateAlerts(findings []*finding) {
 	slices.SortFunc(resolved, compareFiring)
 	for _, f := range resolved {
 		p.resolve(f)
+	}
+}
+
+// notePending keeps an alert from counting as resolved during a stop of evenkeel, if only its delay has started over.
+func (p *pass) notePending(state cluster.AlertState) {
+	if f := p.firing[alertKey{state.Name, shortenName(state.Subject), state.Severity}]; f != nil && !p.hasPolled {
+		f.Inactive = cmp.Or(f.Inactive, p.now)
 	}
 }
 

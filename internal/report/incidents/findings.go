@@ -75,6 +75,9 @@ func (p *pass) find() (all []*finding) {
 			p.waiting[f.Key.Subject] = true
 		case f.Severity != cluster.SeverityInfo, f.hasFired(p.now), slices.Contains(quietRules, f.Decision.Rule):
 			all = append(all, p.splitLater(f)...)
+		case f.Key == cluster.KeyVoters && len(p.restarting) > 0:
+			// A short restart of a controller is only information.
+			all = append(all, f)
 		case f.Key == cluster.KeyReplicasLag:
 			f.onlyJoins = true
 			all = append(all, f)

@@ -3,6 +3,7 @@ package incidents
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -51,6 +52,10 @@ func (p *pass) gravityOf(f *finding) gravity {
 	g := gravity{-int(f.Severity), -alert.Importance(f.Alert), -int(f.Rank), 0, 0, f.Size}
 	if f.Alert == "" {
 		g[1] = -len(builtIn)
+	}
+	// The cause of a later failure is rather the new problem than the old one that shows it too.
+	if f.key.Later != "" {
+		g[2] = -math.MaxUint8
 	}
 	// A group is worse while it is stopped or slow than while it catches up.
 	if f.group != nil {
@@ -135,11 +140,9 @@ func (p *pass) join(f *finding, isCrowd bool) *member {
 		known.End = time.Time{}
 		known.Returns++
 	}
-	switch f.scope {
-	case ScopeGroups:
-		in.Groups.add(f.key.Subject)
-	case ScopeTopics:
-		in.Topics.add(f.key.Subject)
+	names := map[Scope]*Names{ScopeGroups: &in.Groups, ScopeTopics: &in.Topics}[f.scope]
+	if names != nil && !names.add(f.key.Subject) {
+		names.More++
 	}
 	if owner := problems.OwnerOf(p.s, f.Key); owner != "" && !slices.Contains(in.Owners, owner) {
 		in.Owners = append(in.Owners, owner)
@@ -347,9 +350,7 @@ func (p *pass) updateIncidents() {
 
 // addEffects gives the figures of the whole cluster to the incident that has changed last.
 func (p *pass) addEffects(in *live) {
-	for name := range p.waiting {
-		in.Groups.add(shortenName(name))
-	}
+	in.Groups.addAll(p.waiting)
 	for _, node := range p.restarting {
 		if i, found := slices.BinarySearch(in.Nodes, node); !found {
 			in.Nodes = slices.Insert(in.Nodes, i, node)
@@ -371,10 +372,12 @@ func (p *pass) addEffects(in *live) {
 	p.change(saveTimeline)
 	metadata, _ := p.s.Metadata.Get()
 	registered := p.s.RegisteredBrokers()
+	harmed := map[string]bool{}
 	for t, partition := range metadata.Partitions() {
 		health := partition.Health(t.MinISROf(partition), registered)
 		if health == cluster.PartitionOffline || health == cluster.PartitionUnderMinISR {
-			in.Topics.add(t.Name)
+			harmed[t.Name] = true
 		}
 	}
+	in.Topics.addAll(harmed)
 }

@@ -144,16 +144,27 @@ func (in *live) end(now time.Time) {
 	}
 }
 
-func (n *Names) add(name string) {
+// add adds a name, and reports whether there was room for it.
+func (n *Names) add(name string) bool {
 	i, found := slices.BinarySearch(n.Names, name)
-	switch {
-	case found:
-	case len(n.Names) < maxNames:
-		n.Names = slices.Insert(n.Names, i, name)
-	default:
-		// Without their names, further ones cannot be told apart.
-		n.More = 1
+	if !found && len(n.Names) >= maxNames {
+		return false
 	}
+	if !found {
+		n.Names = slices.Insert(n.Names, i, name)
+	}
+	return true
+}
+
+// addAll adds the names that one poll has found. Those without room can only be counted per poll.
+func (n *Names) addAll(names map[string]bool) {
+	more := 0
+	for name := range names {
+		if !n.add(shortenName(name)) {
+			more++
+		}
+	}
+	n.More = max(n.More, more)
 }
 
 // limit returns at most some of the names.

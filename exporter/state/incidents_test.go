@@ -1,0 +1,91 @@
+package state
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/report/incidents"
+	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
+)
+
+// recordIncident opens a state file, records a poll with a problem, and returns what the record then lists.
+func recordIncident(t *testing.T, path, name string) incidents.List {
+	t.Helper()
+	f, err := Open(path, discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := clustertest.OnePartition(0, "up down up")
+	s.Finished = time.Now()
+	s.Problems = []cluster.Problem{{Key: cluster.BrokerKey(1), Severity: cluster.SeverityWarning, Text: "Broker 1 is down", Observed: true}}
+	Incidents(f, name).Observe(s, true)
+	f.Close([]string{name})
+	return Incidents(f, name).List(incidents.Filter{})
+}
+
+func TestIncidentsSurviveARestart(t *testing.T) {
+	for _, name := range []string{"prod", "../a/b", strings.Repeat("ü", 200)} {
+		path := filepath.Join(t.TempDir(), defaultName)
+		first := recordIncident(t, path, name)
+		// An earlier release rewrites the state file, and leaves the record alone.
+		if err := os.WriteFile(path, []byte(`{"version":1}`), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		second := recordIncident(t, path, name)
+		clustertest.Equal(t, "incidents", len(second.Incidents), 1)
+		clustertest.Equal(t, "ID", second.Incidents[0].ID, first.Incidents[0].ID)
+		clustertest.Equal(t, "downtimes", len(second.Downtimes), 1)
+		clustertest.Equal(t, "notes", len(second.Notes), 0)
+	}
+}
+
+func TestDamagedIncidentsAreSetAside(t *testing.T) {
+	for name, damage := range map[string]func(path string) error{
+		"cut off":   func(path string) error { return os.Truncate(path, 40) },
+		"empty":     func(path string) error { return os.Truncate(path, 0) },
+		"oversized": func(path string) error { return os.Truncate(path, incidents.MaxFileBytes+1) },
+		"newer":     func(path string) error { return os.WriteFile(path, []byte(`{"version":2}`), 0o600) },
+	} {
+		path := filepath.Join(t.TempDir(), defaultName)
+		recordIncident(t, path, "prod")
+		file := path + incidentsSuffixOf("prod")
+		if err := damage(file); err != nil {
+			t.Fatal(err)
+		}
+		recordIncident(t, path, "prod")
+		clustertest.Equal(t, name+": notes after a restart", len(recordIncident(t, path, "prod").Notes), 1)
+		_, err := os.Stat(file + damagedSuffix)
+		clustertest.Equal(t, name+": the old file", err, nil)
+	}
+}
+
+func TestUnsavedIncidentsSaySo(t *testing.T) {
+	blocked := filepath.Join(t.TempDir(), defaultName)
+	if err := os.Mkdir(blocked+incidentsSuffixOf("prod")+".tmp", 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for _, path := range []string{"", blocked} {
+		list := recordIncident(t, path, "prod")
+		clustertest.Equal(t, path+": incidents", len(list.Incidents), 1)
+		clustertest.Equal(t, path+": notes", len(list.Notes), 1)
+	}
+}
+
+func TestIncidentsOfRemovedClustersExpire(t *testing.T) {
+	path := filepath.Join(t.TempDir(), defaultName)
+	for name, age := range map[string]time.Duration{"old": incidents.Retention + time.Hour, "recent": time.Hour} {
+		recordIncident(t, path, name)
+		if err := os.Chtimes(path+incidentsSuffixOf(name), time.Time{}, time.Now().Add(-age)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	recordIncident(t, path, "prod")
+	for name, isKept := range map[string]bool{"old": false, "recent": true, "prod": true} {
+		_, err := os.Stat(path + incidentsSuffixOf(name))
+		clustertest.Equal(t, name, err == nil, isKept)
+	}
+}

@@ -1,0 +1,68 @@
+package lives
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestIncidents(t *testing.T) {
+	for name, c := range map[string]struct {
+		release string
+		steps   string
+		// want has the severity, the title and the outcome of each incident, the newest first.
+		want []string
+	}{
+		"a growing outage": {
+			release: "3.9",
+			steps: "grow to 4 brokers; wait 3m; kill broker 1; wait 3m; kill broker 2; wait 6m; kill and start evenkeel; kill broker 3; wait 6m; " +
+				"start broker 3; wait 3m; start broker 1; start broker 2; wait 8m",
+			want: []string{"critical: 3 of 4 brokers are down (1, 2, 3): KafkaUnderMinISR, KafkaOfflinePartitions fired"},
+		},
+		"groups within their objective": {
+			release: "4.4",
+			steps:   "wait 3m; slow down group billing; wait 12m; start group billing; stop group shipping; wait 11m; start group shipping; wait 2m",
+			want: []string{
+				"info: Consumer group shipping is not committing: no alert: within its lag objective",
+				"info: Consumer group billing is falling behind: no alert: within its lag objective",
+			},
+		},
+		"planned work and a crash": {
+			release: "4.4",
+			steps: "poll every 1m; wait 3m; announce 1 for 1h; stop broker 1; wait 15m; start broker 1; wait 35m; " +
+				"restart the brokers in ascending order, 1 at a time, for 90s each; wait 3m; kill broker 1; wait 3m; start broker 1; wait 2m",
+			want: []string{
+				"warning: Broker 1 (kafka1:9092) is down: no alert: it ended before the delay of KafkaBrokerDown had passed",
+				"info: Rolling restart of brokers 0, 1, 2: no alert: it ended before the delay of KafkaBrokerDown had passed",
+				"info: Maintenance of broker 1: no alert: announced maintenance",
+			},
+		},
+		"a roll of the controllers": {
+			release: "4.4",
+			steps:   "wait 3m; roll the voters with 60s of downtime; wait 2m",
+			want:    []string{"info: Rolling restart of controllers 3000, 3001, 3002: no alert: it ended before the delay of KafkaQuorumAtRisk had passed"},
+		},
+		"an outage beside an old fault": {
+			release: "2.8",
+			steps:   "poll every 1m; grow to 6 brokers; wait 3m; kill broker 1; wait 70m; let the replicas of broker 2 lag; wait 5m",
+			want: []string{
+				"critical: Replication is lagging from broker 0 to broker 2: KafkaUnderMinISR fired",
+				"warning: Broker 1 (kafka1:9092) is down: KafkaBrokerDown fired",
+			},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			watchOnCall(t, c.release, nil, c.steps, func(w *onCall) {
+				var got []string
+				for _, in := range w.recorded() {
+					got = append(got, fmt.Sprintf("%s: %s: %s", in.Severity, in.Title, in.Outcome))
+				}
+				if !slices.Equal(got, c.want) {
+					t.Errorf("got:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(c.want, "\n"))
+				}
+			})
+		})
+	}
+}
