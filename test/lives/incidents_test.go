@@ -30,7 +30,7 @@ func TestIncidents(t *testing.T) {
 		},
 		"planned work and a crash": {
 			release: "4.4",
-			steps: "poll every 1m; wait 3m; announce 1 for 1h; stop broker 1; wait 15m; start broker 1; wait 35m; " +
+			steps: "poll every 1m; wait 3m; announce 1 for 1h; stop broker 1; wait 15m; start broker 1; wait 8m; " +
 				"restart the brokers in ascending order, 1 at a time, for 90s each; wait 3m; kill broker 1; wait 3m; start broker 1; wait 2m",
 			want: []string{
 				"warning: Broker 1 (kafka1:9092) is down: no alert: it ended before the delay of KafkaBrokerDown had passed",

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 const (
@@ -72,7 +74,10 @@ func (p *pass) belongsTo(f *finding, in *live, isCrowd bool) bool {
 	if in.IsPlanned != p.isPlanned(f) {
 		return false
 	}
-	return in.IsPlanned || in.hasSubject(f) || p.now.Sub(in.End) <= maxBreak
+	if in.IsPlanned {
+		return in.IsAnnounced == (f.Decision.Rule == cluster.RuleMaintenance)
+	}
+	return in.hasSubject(f) || p.now.Sub(in.End) <= maxBreak
 }
 
 // hasSubject reports whether an incident has had the problem of a finding before.
