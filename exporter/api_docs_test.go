@@ -33,7 +33,7 @@ func TestAPIPageListsRoutes(t *testing.T) {
 	var served []string
 	for pattern := range e.routes() {
 		if e.page.Routes()[pattern] == nil || strings.Contains(pattern, "/runbooks/") {
-			served = append(served, strings.NewReplacer("{name}", "NAME", "{group...}", "GROUP").Replace(pattern))
+			served = append(served, strings.NewReplacer("{name}", "NAME", "{group...}", "GROUP", "{id}", "ID").Replace(pattern))
 		}
 	}
 	_, table, _ := strings.Cut(readAPIPage(t), "## Routes")
@@ -53,7 +53,7 @@ func TestAPIPageIsUpToDate(t *testing.T) {
 		t.Fatal(err)
 	}
 	tables := newFieldTables(t, string(source))
-	for _, response := range []any{api.Cluster{}, api.GroupLag{}, api.History{}, api.Elections{}, api.Alerts{}} {
+	for _, response := range []any{api.Cluster{}, api.GroupLag{}, api.Incidents{}, api.Incident{}, api.History{}, api.Elections{}, api.Alerts{}} {
 		tables.notation(reflect.TypeOf(response))
 	}
 	want := tables.page()

@@ -70,14 +70,23 @@ func (f *fieldTables) notation(t reflect.Type) string {
 	}
 }
 
+// objectName returns the heading of a struct. The parts of an incident get a prefix, because a cluster also has problems
+// and alerts.
+func objectName(t reflect.Type) string {
+	if filepath.Base(t.PkgPath()) == "incidents" {
+		return "Incident" + t.Name()
+	}
+	return t.Name()
+}
+
 // addObject returns a link to the table of a struct.
 func (f *fieldTables) addObject(t reflect.Type) string {
-	text := "[" + t.Name() + "]"
+	text := "[" + objectName(t) + "]"
 	if !slices.Contains(f.objects, t) {
 		if f.links[text] != "" {
 			f.t.Errorf("%s has the same name as another object or link", t)
 		}
-		f.links[text] = "(#" + strings.ToLower(t.Name()) + ")"
+		f.links[text] = "(#" + strings.ToLower(objectName(t)) + ")"
 		f.objects = append(f.objects, t)
 		for _, field := range jsonFields(t) {
 			f.notation(field.Type)
@@ -124,8 +133,8 @@ func (f *fieldTables) execute(tmpl *template.Template, data any) string {
 
 func (f *fieldTables) section(object reflect.Type) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "### %s\n\n", object.Name())
-	if introduction := f.template.Lookup(object.Name()); introduction != nil {
+	fmt.Fprintf(&b, "### %s\n\n", objectName(object))
+	if introduction := f.template.Lookup(objectName(object)); introduction != nil {
 		b.WriteString(f.execute(introduction, nil) + "\n\n")
 	}
 	b.WriteString("| field | type | meaning |\n|---|---|---|\n")

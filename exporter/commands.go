@@ -30,6 +30,7 @@ func (e *Exporter) commandRoutes() []commandRoute {
 		{http.MethodGet, "clusters", e.reports.Clusters, unguarded},
 		{http.MethodGet, "check", e.reports.Check, e.asQuestion},
 		{http.MethodGet, "lag", e.reports.Lag, e.asQuestion},
+		{http.MethodGet, "history", e.reports.History, e.asQuestion},
 		{http.MethodGet, "restart", e.reports.Restart, e.asQuestion},
 		{http.MethodPost, "pause", e.serveCommand, e.asPause},
 		{http.MethodPost, "resume", e.serveCommand, e.asPause},

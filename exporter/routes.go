@@ -58,6 +58,9 @@ func (e *Exporter) routes() map[string]http.HandlerFunc {
 		"POST /-/rebalance/resume":    e.asPause(e.serveCommand),
 		"POST /-/rebalance/exclude":   e.asPause(e.serveCommand),
 
+		"GET /api/v1/clusters/{name}/incidents":      e.api.Incidents,
+		"GET /api/v1/clusters/{name}/incidents/{id}": e.api.Incident,
+
 		// Group names may contain slashes.
 		"GET /api/v1/clusters/{name}/groups/{group...}": e.api.Group,
 		"GET /api/v1/clusters/{name}/restart":           e.asQuestion(e.reports.RestartAPI),

@@ -36,6 +36,8 @@ func FuzzRequest(f *testing.F) {
 		"/api/v1/clusters/%2e%2e",
 		"/api/v1/clusters/%00%ff",
 		"/api/v1/clusters/a/b",
+		"/api/v1/clusters/a/incidents?at=%ff&limit=-1&broker=99999999999",
+		"/api/v1/clusters/a/incidents/%2e%2e",
 		"/api/v1/history/a",
 		"/-/healthy",
 		"/-/ready",

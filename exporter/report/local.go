@@ -68,7 +68,7 @@ func localSource(ctx context.Context, cfg *config.Config, alone *process, p purp
 }
 
 func (i *instance) monitors(ctx context.Context, c config.Cluster, p purpose) bool {
-	query := url.Values{"any_shard": {strconv.FormatBool(p == accepting)}}
+	query := url.Values{"any_shard": {strconv.FormatBool(p.isPerInstance())}}
 	addresses, err := ask[[]string](ctx, i, request{method: http.MethodPost, path: "addresses", query: query, timeout: commandTimeout})
 	return err == nil && c.SharesAddress(*addresses)
 }

@@ -157,8 +157,7 @@ func (i *instance) findReplicas(ctx context.Context, p purpose) ([]source, error
 		replica.isOneOfSeveral = true
 		replicas = append(replicas, &replica)
 	}
-	// Each instance accepts a new cluster for itself.
-	if p == accepting {
+	if p.isPerInstance() {
 		return replicas, incomplete
 	}
 	return replicas, cmp.Or(checkShared(i.name, found), incomplete)

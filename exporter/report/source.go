@@ -28,6 +28,7 @@ type source interface {
 	store() string
 	check(ctx context.Context, isForRisks bool) (*checkAnswer, error)
 	lag(ctx context.Context, q lagQuestion) (*lagAnswer, error)
+	history(ctx context.Context, q historyQuestion) (*historyAnswer, error)
 	restart(ctx context.Context, q restartQuestion) (*restartAnswer, error)
 
 	plan(ctx context.Context, m rebalance.Manual) (rebalance.Decision, error)
@@ -68,7 +69,12 @@ const (
 	electing
 	// accepting is like electing, but also uses an instance that is not the first shard.
 	accepting
+	// recalling uses any instance for the cluster, whatever its shard, or else the stored incidents.
+	recalling
 )
+
+// isPerInstance reports whether each replica and shard acts or answers for itself, so that they need not share anything.
+func (p purpose) isPerInstance() bool { return p == accepting || p == recalling }
 
 // findTargets returns the named clusters, or all if there are no names. The caller must close them.
 func findTargets(ctx context.Context, cfg *config.Config, names []string, p purpose, log *slog.Logger) (all targets, err error) {
@@ -83,7 +89,7 @@ func findTargets(ctx context.Context, cfg *config.Config, names []string, p purp
 	})
 	for _, c := range cfg.Clusters {
 		if len(names) == 0 || slices.Contains(names, c.Name) {
-			alone := &process{config: c, readState: readState, log: log}
+			alone := &process{config: c, readState: readState, usesDefaultFile: cfg.DefaultStateFile, log: log}
 			all.clusters = append(all.clusters, target{c.Name, c.Owners, []source{localSource(ctx, cfg, alone, p)}})
 		}
 	}

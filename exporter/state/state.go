@@ -192,6 +192,13 @@ func (f *File) Cluster(name string) Cluster {
 	return f.clusters[name]
 }
 
+// ClusterNames returns the clusters that a file has state for, in alphabetical order.
+func ClusterNames(f *File) []string {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(f.clusters)), func(name string) bool { return name == Process })
+}
+
 // Update changes the state of a cluster, or of Process. The file is written soon if the change is
 // important, and else within a minute.
 func (f *File) Update(name string, important bool, update func(*Cluster)) {

@@ -59,6 +59,7 @@ type options struct {
 	checkOutput      string
 	lag              report.LagOptions
 	lagOutput        string
+	history          historyFlags
 	elect            electFlags
 	command          commandFlags
 	maintenance      maintenanceFlags
@@ -152,6 +153,9 @@ func Run(args []string) int {
 	if missing, ok := errors.AsType[config.NoClusterError](err); ok && command != "serve" {
 		cfg, err = o.localConfiguration(missing)
 	}
+	if command == "history" && errors.Is(err, errNoLocalInstance) {
+		cfg, err = storedConfiguration(err)
+	}
 	if err != nil {
 		return fail(invalid, err)
 	}
@@ -165,6 +169,8 @@ func Run(args []string) int {
 		return runCheck(ctx, cfg, &o, log)
 	case "lag":
 		return runLag(ctx, cfg, &o, log)
+	case "history":
+		return runHistory(ctx, cfg, &o.history, log)
 	case "elect":
 		return runElect(ctx, cfg, &o, log)
 	case "maintenance":
@@ -271,6 +277,7 @@ func (o *options) newApp() *kingpin.Application {
 	lag.Flag("owner", "Show only the groups of this owner.").StringVar(&o.lag.Owner)
 	lag.Flag("output", "Output format: text or json.").Default("text").StringVar(&o.lagOutput)
 
+	o.history.add(app)
 	o.elect.add(app.Command("elect", "Elect preferred leaders now. Exit status: 0 done, 1 partly done, 2 blocked, 3 unknown."))
 
 	addMaintenance(app, &o.maintenance)

@@ -15,6 +15,7 @@ var examples = map[string][]string{
 		"check --url=http://evenkeel:9308 --restart=1 --wait=30m",
 	},
 	"lag":          {"lag --kafka.brokers=kafka1:9092", "lag billing --url=http://evenkeel:9308"},
+	"history":      {"history --at=03:00", "history --since=7d --group=billing", "history 20270103-025812 --url=http://evenkeel:9308"},
 	"elect":        {"elect --dry-run", "elect --broker=1 --skip-settle --wait=30m --yes"},
 	"maintenance":  {"maintenance 1 --for=1h --hold --wait=30m", "maintenance 1 --done --wait=30m"},
 	"pause":        {"pause --for=2h --reason=upgrade"},

@@ -68,8 +68,10 @@ const KindRisk ProblemKind = "risk"
 
 // ProblemKey identifies a problem from poll to poll.
 type ProblemKey struct {
-	Kind    ProblemKind `json:"kind"`
-	Subject string      `json:"subject,omitempty"`
+	// Kind is the kind of problem, such as `broker` or `group`.
+	Kind ProblemKind `json:"kind"`
+	// Subject is what has the problem, such as a broker ID or group name.
+	Subject string `json:"subject,omitempty"`
 	// Item distinguishes several problems of one subject, such as the disks of a broker.
 	Item string `json:"item,omitempty"`
 }
