@@ -96,6 +96,9 @@ func demo(ctx context.Context, kafka, address string, story bool, r *receiver) (
 			return err
 		}
 		fmt.Printf("\nevenkeel sent this notification:\n\n%s", r.lagging.Load())
+		if err := program.showHistory(ctx); err != nil {
+			return err
+		}
 	} else if err := program.enableElections(); err != nil {
 		return err
 	}
