@@ -65,7 +65,8 @@ func TestRecipes(t *testing.T) {
 	}
 	prometheus.waitForResults(t, queries, 2*time.Minute)
 	p.waitForMetrics("the groups are read again", time.Minute, "kafka_brokers 2", `evenkeel_collector_success{collector="lag"} 1`)
-	want := []string{"payments-api", "dead", "\npayments\n", "Broker 2", "orders"}
+	// The incident is "Broker 2 is down" or "Restart of broker 2".
+	want := []string{"payments-api", "dead", "\npayments\n", "roker 2", "orders"}
 	for i, script := range recipeBlocks(t, "sh", "kafka1:9092", c.Bootstrap()[0], "http://localhost:9308", p.url) {
 		shell := exec.CommandContext(ctx, "bash", "-o", "pipefail", "-c", script)
 		shell.Dir = dir
