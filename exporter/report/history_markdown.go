@@ -100,17 +100,6 @@ func (m *postMortem) end(end, after time.Time) string {
 	}
 }
 
-// unseenSince returns the start of the gaps that end at a time, or zero if there are none.
-func (m *postMortem) unseenSince(t time.Time) (since time.Time) {
-	for _, g := range slices.Backward(m.in.Gaps) {
-		if g.To.Equal(t) {
-			since = g.From
-			t = g.From
-		}
-	}
-	return since
-}
-
 func (m *postMortem) writeAlerts() {
 	m.WriteString("\n## Alerts\n\n")
 	if len(m.in.Alerts) == 0 {
@@ -141,7 +130,7 @@ func (m *postMortem) writeProblems() {
 		m.detail("Why", p.Reason)
 		m.detail("Effects", strings.Join(p.Effects, "; "))
 		m.detail("Start", m.start(p.Start))
-		m.detail("End", m.end(p.End, m.unseenSince(p.End)))
+		m.detail("End", m.end(p.End, p.EndedAfter))
 		if p.Returns > 0 {
 			m.detail("Came back", api.Plural(p.Returns, "time"))
 		}

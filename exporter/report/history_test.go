@@ -120,6 +120,7 @@ func TestMarkdownInventsNoTimes(t *testing.T) {
 	in.Gaps = []incidents.Gap{{From: atHour(4), To: atHour(5), WasRunning: true}, {From: atHour(5), To: atHour(6)}}
 	in.Problems[0].Start = in.Start
 	in.Problems[0].End = in.End
+	in.Problems[0].EndedAfter = in.EndedAfter
 	in.Alerts[0].ResolvedAfter = atHour(5)
 	in.Alerts[0].Resolved = in.End
 	snapshottest.Contains(t, incidentMarkdown(in, nil),

@@ -218,6 +218,9 @@ func (f *File) forgetOthers(clusters []config.Cluster) (hadOrders []config.Clust
 			if len(f.clusters[c.Name].Rebalance.State.Orders(time.Now())) > 0 {
 				hadOrders = append(hadOrders, c)
 			}
+			if len(addresses) > 0 {
+				f.records.moved = append(f.records.moved, c.Name)
+			}
 			delete(f.clusters, c.Name)
 			delete(f.samples, c.Name)
 		}

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -27,6 +28,8 @@ const damagedSuffix = ".damaged"
 type records struct {
 	mu  sync.Mutex
 	all map[string]*incidents.Record
+	// moved contains the clusters that have none of their former addresses, and so may be other clusters.
+	moved []string
 	// changed, closing and closed are nil if the records are not written.
 	changed chan struct{}
 	closing chan struct{}
@@ -80,6 +83,9 @@ func Incidents(f *File, cluster string) *incidents.Record {
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		record.AddNote(time.Now(), f.setAside(cluster, err))
+	}
+	if now := time.Now(); err == nil && slices.Contains(f.records.moved, cluster) {
+		record.Abandon(now, "The incidents before "+now.UTC().Format(time.DateTime)+" UTC are those of a cluster with other addresses.")
 	}
 	if f.records.changed == nil {
 		record.SetStorageNote("The incidents are only kept in memory, because evenkeel has no state file that it can write.")

@@ -20,8 +20,7 @@ func (w *Watcher) record(r poll.Result) {
 	defer func() {
 		if v := recover(); v != nil {
 			w.log.Error("Failed to record incidents", "err", fmt.Errorf("panic: %v", v), "stack", string(debug.Stack()))
-			w.incidents.Abandon(now)
-			w.incidents.AddNote(now, "Because of a bug in evenkeel, some incidents are incomplete or split. Its log has the details.")
+			w.incidents.Abandon(now, "Because of a bug in evenkeel, some incidents are incomplete or split. Its log has the details.")
 		}
 	}()
 	sent := w.incidents.Observe(r.Snapshot, w.Config.Shard.First())

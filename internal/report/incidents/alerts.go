@@ -163,11 +163,7 @@ func (p *pass) resolves(f *firing) bool {
 
 func (p *pass) resolve(f *firing) {
 	delete(p.firing, f.key())
-	for i := range f.in.Alerts {
-		if listed := &f.in.Alerts[i]; listed.key() == f.key() && listed.Resolved.IsZero() {
-			*listed = f.Alert
-		}
-	}
+	f.in.updateAlert(f.Alert)
 	if f.HasEntry {
 		text := f.Label() + " resolved"
 		if !f.ResolvedAfter.IsZero() {
@@ -177,4 +173,13 @@ func (p *pass) resolve(f *firing) {
 	}
 	p.sent = append(p.sent, Notification{Alert: f.Alert, Incident: f.Incident})
 	p.change(saveNow)
+}
+
+// updateAlert replaces an alert that had not resolved, if the incident lists it.
+func (in *live) updateAlert(a Alert) {
+	for i := range in.Alerts {
+		if listed := &in.Alerts[i]; listed.key() == a.key() && listed.Resolved.IsZero() {
+			*listed = a
+		}
+	}
 }

@@ -37,7 +37,7 @@ type Summary struct {
 	Groups Names `json:"groups,omitzero"`
 	// Topics holds the topics that had a problem, were offline or rejected writes.
 	Topics Names `json:"topics,omitzero"`
-	// Owners holds the owners of the groups or topics. It is omitted if the incident concerns all owners.
+	// Owners holds the owners of the groups or topics. An incident with the scope `cluster` or `risk` concerns all owners.
 	Owners []string `json:"owners,omitempty"`
 	// Scope is `cluster`, `groups`, `topics` or `risk`.
 	Scope Scope `json:"scope"`
@@ -113,6 +113,8 @@ type Problem struct {
 	Start time.Time `json:"start"`
 	// End is when it was last found to be gone. It is omitted while the problem goes on.
 	End time.Time `json:"end,omitzero"`
+	// EndedAfter is set if evenkeel did not see the end. The problem has then ended between this time and `end`.
+	EndedAfter time.Time `json:"ended_after,omitzero"`
 	// Returns counts how often the problem came back after it had ended.
 	Returns int `json:"returns,omitempty"`
 	// Rule is the name of the [rule] that decided whether the problem alerts, or `exempt` for a group.

@@ -36,10 +36,13 @@ type live struct {
 type member struct {
 	Key      findingKey `json:"key"`
 	Incident string     `json:"incident"`
-	// Shown is what the timeline last said about it.
+	// Shown is what the timeline last said about it, and Title is the part without the effect.
 	Shown string `json:"shown,omitempty"`
+	Title string `json:"title,omitempty"`
 	// IsFault is true unless planned work explains it.
 	IsFault bool `json:"fault,omitempty"`
+	// WasObserved is false if the last poll could not check it.
+	WasObserved bool `json:"observed,omitempty"`
 
 	in      *live
 	isFound bool
@@ -102,6 +105,7 @@ func (p *pass) updateMembers(findings []*finding) {
 		case m.isFound:
 			m.isFound = false
 		case m.Key.Kind == cluster.KindGroup && !p.s.Groups.OK():
+			m.WasObserved = false
 			p.isBlind[m.in] = true
 		default:
 			gone = append(gone, m)
@@ -138,6 +142,7 @@ func (p *pass) join(f *finding, isCrowd bool) *member {
 		in.addProblem(f)
 	} else if !known.End.IsZero() {
 		known.End = time.Time{}
+		known.EndedAfter = time.Time{}
 		known.Returns++
 	}
 	names := map[Scope]*Names{ScopeGroups: &in.Groups, ScopeTopics: &in.Topics}[f.scope]
@@ -179,10 +184,19 @@ func (in *live) addProblem(f *finding) {
 func (p *pass) update(m *member, f *finding) {
 	in := m.in
 	if p.isOvertaken[f.key] {
+		m.WasObserved = true
 		return
 	}
+	m.WasObserved = f.Observed
 	if !f.Observed {
 		p.isBlind[in] = true
+	}
+	for _, e := range f.Effects {
+		if e.Of == cluster.AffectedGroups && f.scope == ScopeCluster {
+			for _, name := range e.Names {
+				in.Groups.add(shortenName(name))
+			}
+		}
 	}
 	// A restart can look like a fault in its first poll. Replicas that catch up follow both.
 	if f.Observed && !f.onlyJoins {
@@ -281,6 +295,10 @@ func (p *pass) noteChange(m *member, f *finding) {
 		shown += ": " + steady.Effects[0].Text
 	}
 	shown = shorten(shown)
+	// A larger problem has taken over the effects of its part.
+	if f.Part && len(f.Effects) == 0 && m.Title == steady.Text {
+		return
+	}
 	if shown == m.Shown {
 		return
 	}
@@ -294,6 +312,7 @@ func (p *pass) noteChange(m *member, f *finding) {
 		e.At = p.now
 	}
 	m.Shown = shown
+	m.Title = shorten(steady.Text)
 	m.in.add(e)
 	p.change(saveTimeline)
 }
@@ -314,7 +333,15 @@ func (p *pass) leave(m *member) {
 		}
 	}
 	known.End = p.now
-	m.in.add(Entry{At: p.now, Kind: EntryRecovery, Text: "Ended: " + known.Title})
+	// The problem that has kept evenkeel from seeing is itself seen until its end.
+	if !m.WasObserved || !p.hasPolled {
+		known.EndedAfter = m.in.unseenSince(known.Start, p.now)
+	}
+	text := "Ended: "
+	if !known.EndedAfter.IsZero() {
+		text = "No longer found: "
+	}
+	m.in.add(Entry{At: p.now, Kind: EntryRecovery, Text: text + known.Title})
 }
 
 // updateIncidents ends the incidents without members, and records for the others what concerns them as a whole.

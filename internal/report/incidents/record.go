@@ -182,19 +182,27 @@ func (r *Record) SetStorageNote(text string) {
 	r.storageNote = text
 }
 
-// Abandon archives the live incidents after a bug may have left them half updated. Their problems start new ones.
-func (r *Record) Abandon(now time.Time) {
+// Abandon archives the live incidents, with a note that says why. Their problems start new ones if they go on.
+func (r *Record) Abandon(now time.Time, why string) {
+	r.AddNote(now, why)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	live := r.live
-	r.live = nil
-	r.members = nil
-	r.firing = nil
-	for _, in := range live {
+	for _, f := range r.firing {
+		f.Resolved = now
+		f.ResolvedAfter = r.LastPoll
+		f.in.updateAlert(f.Alert)
+	}
+	for _, in := range r.live {
 		if in.End.IsZero() {
 			in.End = now
 			in.EndedAfter = r.LastPoll
 		}
-		r.archive.add(&in.Incident)
+		// A bug may have left it half updated.
+		if len(in.Problems) > 0 {
+			r.archive.add(in.describe())
+		}
 	}
+	r.live = nil
+	r.members = nil
+	r.firing = nil
 }

@@ -410,3 +410,13 @@ func BenchmarkObserve(b *testing.B) {
 		})
 	}
 }
+
+func TestAbandon(t *testing.T) {
+	s := newScene(t)
+	s.polls(5*time.Minute, s.down(1, alert.Offline))
+	s.Abandon(s.now(), "why")
+	s.polls(time.Minute)
+	s.restart(0)
+	s.want(Filter{}, "Broker 1 is down, at least 4 min: KafkaOfflinePartitions fired")
+	clustertest.Equal(t, "notes", fmt.Sprint(s.List(Filter{}).Notes), "[why]")
+}

@@ -104,11 +104,11 @@ func (in *live) addGap(g Gap) {
 	if n > 0 && in.Gaps[n-1].To.IsZero() {
 		in.Gaps[n-1].To = g.From
 	}
-	if n < maxGaps {
-		in.Gaps = append(in.Gaps, g)
-		return
+	in.Gaps = slices.DeleteFunc(in.Gaps, func(old Gap) bool { return old.From.Equal(old.To) })
+	if len(in.Gaps) >= maxGaps {
+		in.Gaps = slices.Delete(in.Gaps, maxGaps/2, maxGaps/2+1)
 	}
-	in.Gaps = append(slices.Delete(in.Gaps, maxGaps/2, maxGaps/2+1), g)
+	in.Gaps = append(in.Gaps, g)
 }
 
 // setBlind begins or ends a gap in which evenkeel cannot see, and reports whether it has.
@@ -128,19 +128,32 @@ func (in *live) setBlind(isBlind bool, lastPoll, now time.Time) bool {
 	return true
 }
 
-// end ends an incident. If that is the first poll after a gap, nobody has seen the end.
+// end ends an incident.
 func (in *live) end(now time.Time) {
 	in.End = now
+	isSeen := func(p *Problem) bool { return p.End.Equal(now) && p.EndedAfter.IsZero() }
+	if !slices.ContainsFunc(in.Problems, isSeen) {
+		in.EndedAfter = in.unseenSince(in.Start, now)
+	}
 	in.setBlind(false, now, now)
-	unseen := now
+}
+
+// unseenSince returns when something that is gone now was last seen, if gaps have followed each other since. Otherwise
+// it returns zero.
+func (in *live) unseenSince(start, now time.Time) time.Time {
+	seen := now
 	for _, g := range slices.Backward(in.Gaps) {
-		if g.To.Equal(unseen) {
-			unseen = g.From
-			in.EndedAfter = unseen
+		if g.To.IsZero() || g.To.Equal(seen) {
+			seen = g.From
 		}
 	}
-	if !in.EndedAfter.IsZero() && in.EndedAfter.Before(in.Start) {
-		in.EndedAfter = in.Start
+	switch {
+	case seen.Equal(now):
+		return time.Time{}
+	case seen.Before(start):
+		return start
+	default:
+		return seen
 	}
 }
 
