@@ -223,7 +223,10 @@ type impactList struct {
 
 func broker(c *current, r *http.Request) (any, error) {
 	id, err := strconv.ParseInt(r.PathValue("broker"), 10, 32)
-	if err != nil || c.Snapshot == nil || c.Snapshot.Broker(int32(id)) == nil {
+	if err == nil && c.Snapshot == nil {
+		return nil, fmt.Errorf("no current data on broker %d: %s", id, c.NoData())
+	}
+	if err != nil || c.Snapshot.Broker(int32(id)) == nil {
 		return nil, fmt.Errorf("no broker %s", r.PathValue("broker"))
 	}
 	b := c.Snapshot.Broker(int32(id))

@@ -47,6 +47,8 @@ var templateFuncs = template.FuncMap{
 	"duration": cluster.Duration,
 	"clock":    clock,
 	"dated":    dated,
+	"day":      day,
+	"onDay":    onDay,
 	"seconds":  func(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) },
 	"words":    func(text any) string { return strings.ReplaceAll(fmt.Sprint(text), "_", " ") },
 	"plural":   api.Plural,
@@ -131,6 +133,17 @@ func minute(t time.Time) string { return t.UTC().Format("15:04") }
 func dated(t, now time.Time) string {
 	if now.Sub(t).Abs() > 12*time.Hour {
 		return t.UTC().Format(time.DateTime)
+	}
+	return clock(t)
+}
+
+// day formats a time of the last weeks. People remember the day of the week better than the date.
+func day(t time.Time) string { return t.UTC().Format("Mon " + time.DateTime) }
+
+// onDay formats a time, with its date if that differs from the date of another time.
+func onDay(t, other time.Time) string {
+	if t.UTC().Format(time.DateOnly) != other.UTC().Format(time.DateOnly) {
+		return day(t)
 	}
 	return clock(t)
 }

@@ -14,6 +14,7 @@ import (
 )
 
 type historyContent struct {
+	Incidents       incidentList
 	Charts          []tile
 	Events          []recent.Event
 	Table           *tableState
@@ -26,6 +27,7 @@ type historyContent struct {
 
 func pastEvents(c *current, r *http.Request) (any, error) {
 	content := historyContent{Charts: append(c.Tiles(), c.Charts()...), IntervalSeconds: new(c.watcher.Config.Poll.Interval.Seconds())}
+	content.Incidents = c.listIncidents(r.URL.Query())
 	content.Events, content.Table = selectRows(r, c.events(),
 		func(e *recent.Event) string { return e.Text },
 		func(e *recent.Event) bool { return e.Bad },
@@ -52,46 +54,7 @@ func (c *current) eventRows(events []recent.Event) []recent.Event {
 		events = append(events, recent.Event{At: d.To, Text: text})
 	}
 	slices.SortStableFunc(events, func(a, b recent.Event) int { return b.At.Compare(a.At) })
-	return foldEvents(events, c.Now)
-}
-
-// maxFoldedGap is the longest time between two events in the same row.
-const maxFoldedGap = 30 * time.Minute
-
-// foldEvents shows an event that repeats only at its latest time. Events are newest first. To keep outages apart, a row
-// never spans a poll in which a problem started, or an event that does not repeat, such as an announcement.
-func foldEvents(events []recent.Event, now time.Time) (rows []recent.Event) {
-	type repetition struct {
-		row   int
-		times int
-		first time.Time
-	}
-	counts := map[string]int{}
-	problemStarts := map[int64]bool{}
-	for _, e := range events {
-		counts[e.Text]++
-		if e.Bad {
-			problemStarts[e.At.UnixNano()] = true
-		}
-	}
-	byText := map[string]*repetition{}
-	for _, e := range events {
-		if problemStarts[e.At.UnixNano()] || counts[e.Text] == 1 {
-			clear(byText)
-			rows = append(rows, e)
-			continue
-		}
-		r := byText[e.Text]
-		if r == nil || r.first.Sub(e.At) > maxFoldedGap {
-			byText[e.Text] = &repetition{row: len(rows), times: 1, first: e.At}
-			rows = append(rows, e)
-			continue
-		}
-		r.times++
-		r.first = e.At
-		rows[r.row].Text = fmt.Sprintf("%s (%d times since %s)", e.Text, r.times, dated(e.At, now))
-	}
-	return rows
+	return events
 }
 
 // EventsPeriod says which period the events cover.

@@ -31,7 +31,7 @@ type runbookContent struct {
 
 // runbook serves the runbook of an alert, or of the alert that replaced it. With ?cluster=NAME, or if there is only one cluster, it
 // shows the current problems with this alert and the names of the cluster in all commands;
-// ?problem=KEY selects a problem.
+// ?problem=KEY selects a problem. If that is over, the page shows its incidents.
 func (h *Handler) runbook(w http.ResponseWriter, r *http.Request) {
 	// The dashboards use the same file names here and in the repository.
 	name := alerts.CurrentName(strings.TrimSuffix(r.PathValue("name"), ".md"))
@@ -62,6 +62,9 @@ func (h *Handler) runbook(w http.ResponseWriter, r *http.Request) {
 			if len(content.Problems) == 1 {
 				addProblem(names, &p, l.Cluster.Snapshot)
 			}
+		}
+		if key := r.URL.Query().Get("problem"); key != "" && len(content.Problems) == 0 {
+			l.Past = l.Cluster.problemIncidents(name, key)
 		}
 	}
 	var buf bytes.Buffer

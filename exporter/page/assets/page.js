@@ -63,6 +63,7 @@
     // The URL has the current search, which may have changed since the form was rendered.
     const query = new URLSearchParams(location.search);
     query.delete('page');
+    query.delete('before');
     query.delete('owner');
     if (event.target.value) query.set('owner', event.target.value);
     location.search = query;

@@ -1,0 +1,136 @@
+package page
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/alerts"
+	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/report/incidents"
+)
+
+// Without ?show=all, an incident's page has at most this many alerts, problems, groups and topics.
+const (
+	shownAlerts   = 10
+	shownProblems = 6
+	shownNames    = 20
+)
+
+type incidentContent struct {
+	incidentRow
+	// Ended is empty while the incident goes on.
+	Ended       string
+	AlertRows   excerpt[incidents.Alert]
+	ProblemRows excerpt[pastProblem]
+	TopicNames  excerpt[string]
+	GroupNames  excerpt[string]
+	Timeline    []incidents.Entry
+	Gaps        []incidents.Gap
+}
+
+// excerpt is the beginning of a list in an incident.
+type excerpt[T any] struct {
+	shortList[T]
+	// Unrecorded is the number of further entries that the record does not have.
+	Unrecorded int
+}
+
+func newExcerpt[T any](all []T, unrecorded, limit int, showsAll bool) excerpt[T] {
+	if showsAll {
+		limit = len(all)
+	}
+	return excerpt[T]{shorten(all, limit), unrecorded}
+}
+
+// Left returns the number of entries that are not shown.
+func (e excerpt[T]) Left() int { return e.More + e.Unrecorded }
+
+type pastProblem struct {
+	*incidents.Problem
+	Ended string
+}
+
+// entryGap is the kind of the entries that the page adds to a timeline for its gaps.
+const entryGap incidents.EntryKind = "gap"
+
+func incident(c *current, r *http.Request) (any, error) {
+	record := watch.IncidentsOf(c.watcher)
+	in := record.Find(r.PathValue("id"))
+	if in == nil {
+		return nil, fmt.Errorf(
+			"no incident %q in this record. Incidents expire after %s, or earlier if the record is full. "+
+				"Each replica and shard has its own record, so the link may belong to another one",
+			r.PathValue("id"), cluster.Duration(incidents.Retention),
+		)
+	}
+	var problems []pastProblem
+	for _, p := range in.Problems {
+		problems = append(problems, pastProblem{Problem: p, Ended: describeEnd(unseenSince(in, p.End), p.End, in.Start)})
+	}
+	showsAll := r.URL.Query().Get("show") == "all"
+	return incidentContent{
+		incidentRow: newIncidentRow(&in.Summary, record.List(incidents.Filter{Limit: 1}).LastPoll),
+		Ended:       describeEnd(in.EndedAfter, in.End, in.Start),
+		AlertRows:   newExcerpt(in.Alerts, in.MoreAlerts, shownAlerts, showsAll),
+		ProblemRows: newExcerpt(problems, in.MoreProblems, shownProblems, showsAll),
+		TopicNames:  newExcerpt(in.Topics.Names, in.Topics.More, shownNames, showsAll),
+		GroupNames:  newExcerpt(in.Groups.Names, in.Groups.More, shownNames, showsAll),
+		Timeline:    timelineWithGaps(in),
+		Gaps:        in.Gaps,
+	}, nil
+}
+
+// unseenSince returns the start of the gaps that lead up to a poll, or zero. What that poll found has happened at any
+// time since then.
+func unseenSince(in *incidents.Incident, poll time.Time) (since time.Time) {
+	for _, g := range slices.Backward(in.Gaps) {
+		if g.To.Equal(poll) {
+			since = g.From
+			poll = g.From
+		}
+	}
+	return since
+}
+
+// describeEnd returns a time, or a period if evenkeel did not see the end. It is empty if there is no end yet.
+func describeEnd(after, end, start time.Time) string {
+	switch {
+	case end.IsZero():
+		return ""
+	case after.IsZero():
+		return onDay(end, start)
+	default:
+		return "between " + onDay(after, start) + " and " + onDay(end, start)
+	}
+}
+
+func timelineWithGaps(in *incidents.Incident) []incidents.Entry {
+	entries := slices.Clone(in.Timeline)
+	for _, g := range in.Gaps {
+		text := g.Text() + " from then on"
+		if !g.To.IsZero() {
+			text = fmt.Sprintf("%s for %s, until %s", g.Text(), api.FormatAge(g.From, g.To), onDay(g.To, in.Start))
+		}
+		entries = append(entries, incidents.Entry{At: g.From, Kind: entryGap, Text: text})
+	}
+	slices.SortStableFunc(entries, func(a, b incidents.Entry) int { return a.At.Compare(b.At) })
+	return entries
+}
+
+// Resolved says when an alert has resolved. It is empty if it has not.
+func (i incidentContent) Resolved(a incidents.Alert) string {
+	return describeEnd(a.ResolvedAfter, a.Resolved, i.Start)
+}
+
+// RunbookOf returns the path of an alert's runbook relative to /, or "" if it has none.
+func (c *current) RunbookOf(alert string) string {
+	if _, ok := alerts.Runbook(alerts.CurrentName(alert)); !ok {
+		return ""
+	}
+	return "runbooks/" + url.PathEscape(alert) + "?" + url.Values{"cluster": {c.Name}}.Encode()
+}

@@ -1,0 +1,257 @@
+package page
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
+	"github.com/evenkeel/evenkeel/internal/report/incidents"
+)
+
+const (
+	incidentsPerPage = 20
+	// recentIncidents is how many incidents the page of a broker, topic or group lists.
+	recentIncidents = 10
+	// namesPerRow limits the groups or topics that a list names for an incident.
+	namesPerRow = 3
+)
+
+// incidentRow is an incident in a list.
+type incidentRow struct {
+	incidents.Summary
+	Class string
+	// Label is the severity in a word, or "planned".
+	Label  string
+	Lasted string
+}
+
+var labelClasses = map[string]string{
+	cluster.SeverityCritical.String(): classBad,
+	cluster.SeverityWarning.String():  classWarn,
+}
+
+func newIncidentRow(s *incidents.Summary, lastPoll time.Time) incidentRow {
+	label := s.Severity
+	if s.IsPlanned {
+		label = "planned"
+	}
+	return incidentRow{Summary: *s, Class: labelClasses[label], Label: label, Lasted: s.Duration(lastPoll)}
+}
+
+// Subjects names the brokers, groups and topics of an incident in a few words.
+func (r incidentRow) Subjects() string {
+	var brokers incidents.Names
+	for _, id := range r.Brokers {
+		brokers.Names = append(brokers.Names, fmt.Sprint(id))
+	}
+	parts := []string{nameOrCount("broker", brokers), nameOrCount("topic", r.Topics), nameOrCount("group", r.Groups)}
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), " · ")
+}
+
+// nameOrCount returns a text such as "brokers 1, 2" or "5,000 groups".
+func nameOrCount(noun string, names incidents.Names) string {
+	var printable []string
+	for _, name := range names.Names {
+		printable = append(printable, cluster.Printable(name))
+	}
+	switch n := len(printable) + names.More; {
+	case n == 0:
+		return ""
+	case n > namesPerRow:
+		return cluster.Count(n) + " " + noun + "s"
+	case n > 1:
+		noun += "s"
+	}
+	return noun + " " + strings.Join(printable, ", ")
+}
+
+// incidentList is one page of the record.
+type incidentList struct {
+	incidents.List
+	Rows []historyRow
+	// Subject names the broker, topic or group that the URL selects.
+	Subject    string
+	IsSearched bool
+	// Older and Newest are the addresses of other pages, or empty.
+	Older  string
+	Newest string
+}
+
+// historyRow is an incident, or the downtimes of evenkeel between two incidents.
+type historyRow struct {
+	Incident  *incidentRow
+	Downtimes string
+}
+
+// subjectFilter selects the incidents of a broker, topic or group. Value returns a part of the URL by name. The subject
+// is empty if the URL has none.
+func subjectFilter(value func(name string) string) (f incidents.Filter, subject, name string) {
+	if id, err := strconv.ParseInt(value("broker"), 10, 32); err == nil {
+		return incidents.Filter{Broker: new(int32(id))}, "broker", value("broker")
+	}
+	if topic := value("topic"); topic != "" {
+		return incidents.Filter{Topic: topic}, "topic", topic
+	}
+	if group := value("group"); group != "" {
+		return incidents.Filter{Group: group}, "group", group
+	}
+	return incidents.Filter{}, "", ""
+}
+
+// listIncidents returns the incidents that a query selects.
+func (c *current) listIncidents(query url.Values) incidentList {
+	f, subject, name := subjectFilter(query.Get)
+	f.Owner = c.Owner
+	f.Search = strings.TrimSpace(query.Get("q"))
+	f.Before = query.Get("before")
+	f.Limit = incidentsPerPage
+	record := watch.IncidentsOf(c.watcher)
+	list := incidentList{List: record.List(f), IsSearched: f.Search != ""}
+	address := url.Values{}
+	if subject != "" {
+		list.Subject = subject + " " + cluster.Printable(name)
+		address.Set(subject, name)
+	}
+	downtimes := list.Downtimes
+	if list.IsSearched {
+		address.Set("q", f.Search)
+		downtimes = nil
+	}
+	if f.Before != "" {
+		list.Newest = "?" + address.Encode()
+		// The previous page has shown the downtimes after its last incident.
+		if last := record.Find(f.Before); last != nil {
+			_, downtimes = splitDowntimes(downtimes, last.Start)
+		}
+	}
+	if list.Next != "" {
+		address.Set("before", list.Next)
+		list.Older = "?" + address.Encode()
+	}
+	list.addRows(downtimes)
+	return list
+}
+
+// addRows puts the downtimes between the incidents. Those before the last incident belong to the next page, if there is
+// one.
+func (l *incidentList) addRows(downtimes []incidents.Gap) {
+	for i := range l.Incidents {
+		var later []incidents.Gap
+		later, downtimes = splitDowntimes(downtimes, l.Incidents[i].Start)
+		l.addDowntimes(later)
+		l.Rows = append(l.Rows, historyRow{Incident: new(newIncidentRow(&l.Incidents[i], l.LastPoll))})
+	}
+	if l.Next == "" {
+		l.addDowntimes(downtimes)
+	}
+}
+
+// splitDowntimes divides downtimes, which are newest first, by whether they began before some time.
+func splitDowntimes(all []incidents.Gap, at time.Time) (later, earlier []incidents.Gap) {
+	i := slices.IndexFunc(all, func(g incidents.Gap) bool { return g.From.Before(at) })
+	if i < 0 {
+		return all, nil
+	}
+	return all[:i], all[i:]
+}
+
+// addDowntimes adds one row for consecutive downtimes, so that a crash loop does not bury the incidents.
+func (l *incidentList) addDowntimes(gaps []incidents.Gap) {
+	if len(gaps) == 0 {
+		return
+	}
+	var total time.Duration
+	for _, g := range gaps {
+		total += g.To.Sub(g.From)
+	}
+	from := gaps[len(gaps)-1].From
+	to := onDay(gaps[0].To, from)
+	text := fmt.Sprintf("%s for %s, from %s to %s", gaps[0].Text(), cluster.Duration(total), day(from), to)
+	if len(gaps) > 1 {
+		text = fmt.Sprintf("evenkeel stopped %d times between %s and %s, for %s in total", len(gaps), day(from), to, cluster.Duration(total))
+	}
+	l.Rows = append(l.Rows, historyRow{Downtimes: text})
+}
+
+// pastIncidents are the recent incidents that explain the link in an old notification.
+type pastIncidents struct {
+	// Latest holds the newest incident. The newest one whose notifications link to the page follows, if that is another.
+	Latest  []incidentRow
+	Earlier []incidentRow
+	// Path leads to all incidents of the subject. It is relative to the cluster's overview.
+	Path string
+}
+
+func hasAlerted(s incidents.Summary) bool { return len(s.Alerts) > 0 }
+
+// linksToOverview leaves out the alerts on groups, topics and risks, whose notifications link to other pages.
+func linksToOverview(s incidents.Summary) bool {
+	return hasAlerted(s) && s.Scope == incidents.ScopeCluster
+}
+
+func (c *current) pastIncidents(f incidents.Filter, linksHere func(incidents.Summary) bool) pastIncidents {
+	f.Limit = cmp.Or(f.Limit, recentIncidents)
+	list := watch.IncidentsOf(c.watcher).List(f)
+	alerted := slices.IndexFunc(list.Incidents, linksHere)
+	var past pastIncidents
+	for i := range list.Incidents {
+		row := newIncidentRow(&list.Incidents[i], list.LastPoll)
+		if i == 0 || i == alerted {
+			past.Latest = append(past.Latest, row)
+		} else {
+			past.Earlier = append(past.Earlier, row)
+		}
+	}
+	return past
+}
+
+// incidentsOfView returns the incidents of the cluster for its overview, or those of the broker, topic or group in the
+// request's path. That need not exist any more.
+func (c *current) incidentsOfView(view string, r *http.Request) pastIncidents {
+	if view == "overview" {
+		return c.pastIncidents(incidents.Filter{Owner: c.Owner, Limit: incidentsPerPage}, linksToOverview)
+	}
+	f, subject, name := subjectFilter(r.PathValue)
+	if subject == "" {
+		return pastIncidents{}
+	}
+	past := c.pastIncidents(f, hasAlerted)
+	past.Path = "/history?" + url.Values{subject: {name}}.Encode()
+	return past
+}
+
+var subjectParameters = map[cluster.ProblemSubject]string{
+	cluster.SubjectBroker: "broker",
+	cluster.SubjectTopic:  "topic",
+	cluster.SubjectGroup:  "group",
+}
+
+// problemIncidents returns the incidents with an alert, for the broker, topic or group in the text of a problem's key.
+func (c *current) problemIncidents(alert, key string) pastIncidents {
+	// Both the kind and the subject may contain spaces.
+	query := url.Values{}
+	for i, r := range key {
+		if r != ' ' {
+			continue
+		}
+		subject := problems.SubjectOf(cluster.ProblemKey{Kind: cluster.ProblemKind(key[:i])})
+		if parameter, ok := subjectParameters[subject]; ok {
+			query.Set(parameter, key[i+1:])
+			break
+		}
+	}
+	f, _, _ := subjectFilter(query.Get)
+	f.Search = alert
+	past := c.pastIncidents(f, hasAlerted)
+	query.Set("q", alert)
+	past.Path = "/history?" + query.Encode()
+	return past
+}
