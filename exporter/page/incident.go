@@ -70,7 +70,7 @@ func incident(c *current, r *http.Request) (any, error) {
 	}
 	var problems []pastProblem
 	for _, p := range in.Problems {
-		problems = append(problems, pastProblem{Problem: p, Ended: describeEnd(unseenSince(in, p.End), p.End, in.Start)})
+		problems = append(problems, pastProblem{Problem: p, Ended: describeEnd(p.EndedAfter, p.End, in.Start)})
 	}
 	showsAll := r.URL.Query().Get("show") == "all"
 	return incidentContent{
@@ -83,18 +83,6 @@ func incident(c *current, r *http.Request) (any, error) {
 		Timeline:    timelineWithGaps(in),
 		Gaps:        in.Gaps,
 	}, nil
-}
-
-// unseenSince returns the start of the gaps that lead up to a poll, or zero. What that poll found has happened at any
-// time since then.
-func unseenSince(in *incidents.Incident, poll time.Time) (since time.Time) {
-	for _, g := range slices.Backward(in.Gaps) {
-		if g.To.Equal(poll) {
-			since = g.From
-			poll = g.From
-		}
-	}
-	return since
 }
 
 // describeEnd returns a time, or a period if evenkeel did not see the end. It is empty if there is no end yet.

@@ -1,7 +1,6 @@
 package page
 
 import (
-	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -12,7 +11,6 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/report/incidents"
 )
 
@@ -190,24 +188,27 @@ type pastIncidents struct {
 	Path string
 }
 
-func hasAlerted(s incidents.Summary) bool { return len(s.Alerts) > 0 }
-
-// linksToOverview leaves out the alerts on groups, topics and risks, whose notifications link to other pages.
-func linksToOverview(s incidents.Summary) bool {
-	return hasAlerted(s) && s.Scope == incidents.ScopeCluster
-}
-
-func (c *current) pastIncidents(f incidents.Filter, linksHere func(incidents.Summary) bool) pastIncidents {
-	f.Limit = cmp.Or(f.Limit, recentIncidents)
-	list := watch.IncidentsOf(c.watcher).List(f)
-	alerted := slices.IndexFunc(list.Incidents, linksHere)
+// pastIncidents returns the incidents that match a filter. The notifications of those in a scope link to the page, or
+// those of all if it is empty.
+func (c *current) pastIncidents(f incidents.Filter, scope incidents.Scope) pastIncidents {
+	record := watch.IncidentsOf(c.watcher)
+	f.Limit = recentIncidents
+	list := record.List(f)
+	if len(list.Incidents) == 0 {
+		return pastIncidents{}
+	}
+	f.Limit = 1
+	f.HasAlerted = true
+	f.Scope = scope
+	latest := slices.Concat(list.Incidents[:1], record.List(f).Incidents)
+	latest = slices.CompactFunc(latest, func(a, b incidents.Summary) bool { return a.ID == b.ID })
 	var past pastIncidents
-	for i := range list.Incidents {
-		row := newIncidentRow(&list.Incidents[i], list.LastPoll)
-		if i == 0 || i == alerted {
-			past.Latest = append(past.Latest, row)
-		} else {
-			past.Earlier = append(past.Earlier, row)
+	for i := range latest {
+		past.Latest = append(past.Latest, newIncidentRow(&latest[i], list.LastPoll))
+	}
+	for i := range list.Incidents[1:] {
+		if earlier := &list.Incidents[i+1]; earlier.ID != latest[len(latest)-1].ID {
+			past.Earlier = append(past.Earlier, newIncidentRow(earlier, list.LastPoll))
 		}
 	}
 	return past
@@ -217,41 +218,20 @@ func (c *current) pastIncidents(f incidents.Filter, linksHere func(incidents.Sum
 // request's path. That need not exist any more.
 func (c *current) incidentsOfView(view string, r *http.Request) pastIncidents {
 	if view == "overview" {
-		return c.pastIncidents(incidents.Filter{Owner: c.Owner, Limit: incidentsPerPage}, linksToOverview)
+		return c.pastIncidents(incidents.Filter{Owner: c.Owner}, incidents.ScopeCluster)
 	}
 	f, subject, name := subjectFilter(r.PathValue)
 	if subject == "" {
 		return pastIncidents{}
 	}
-	past := c.pastIncidents(f, hasAlerted)
+	past := c.pastIncidents(f, "")
 	past.Path = "/history?" + url.Values{subject: {name}}.Encode()
 	return past
 }
 
-var subjectParameters = map[cluster.ProblemSubject]string{
-	cluster.SubjectBroker: "broker",
-	cluster.SubjectTopic:  "topic",
-	cluster.SubjectGroup:  "group",
-}
-
-// problemIncidents returns the incidents with an alert, for the broker, topic or group in the text of a problem's key.
-func (c *current) problemIncidents(alert, key string) pastIncidents {
-	// Both the kind and the subject may contain spaces.
-	query := url.Values{}
-	for i, r := range key {
-		if r != ' ' {
-			continue
-		}
-		subject := problems.SubjectOf(cluster.ProblemKey{Kind: cluster.ProblemKind(key[:i])})
-		if parameter, ok := subjectParameters[subject]; ok {
-			query.Set(parameter, key[i+1:])
-			break
-		}
-	}
-	f, _, _ := subjectFilter(query.Get)
-	f.Search = alert
-	past := c.pastIncidents(f, hasAlerted)
-	query.Set("q", alert)
-	past.Path = "/history?" + query.Encode()
+// problemIncidents returns the incidents that have had a problem, given the text of its key.
+func (c *current) problemIncidents(key string) pastIncidents {
+	past := c.pastIncidents(incidents.Filter{Problem: key}, "")
+	past.Path = "/history"
 	return past
 }

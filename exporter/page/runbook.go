@@ -64,7 +64,7 @@ func (h *Handler) runbook(w http.ResponseWriter, r *http.Request) {
 			}
 		}
 		if key := r.URL.Query().Get("problem"); key != "" && len(content.Problems) == 0 {
-			l.Past = l.Cluster.problemIncidents(name, key)
+			l.Past = l.Cluster.problemIncidents(key)
 		}
 	}
 	var buf bytes.Buffer

@@ -34,14 +34,14 @@ func TestIncidents(t *testing.T) {
 				"restart the brokers in ascending order, 1 at a time, for 90s each; wait 3m; kill broker 1; wait 3m; start broker 1; wait 2m",
 			want: []string{
 				"warning: Broker 1 (kafka1:9092) is down: no alert: it ended before the delay of KafkaBrokerDown had passed",
-				"info: Rolling restart of brokers 0, 1, 2: no alert: it ended before the delay of KafkaBrokerDown had passed",
+				"info: Rolling restart of brokers 0, 1, 2: no alert: each node was back in time",
 				"info: Maintenance of broker 1: no alert: announced maintenance",
 			},
 		},
 		"a roll of the controllers": {
 			release: "4.4",
 			steps:   "wait 3m; roll the voters with 60s of downtime; wait 2m",
-			want:    []string{"info: Rolling restart of controllers 3000, 3001, 3002: no alert: it ended before the delay of KafkaQuorumAtRisk had passed"},
+			want:    []string{"info: Rolling restart of controllers 3000, 3001, 3002: no alert: each node was back in time"},
 		},
 		"an outage beside an old fault": {
 			release: "2.8",

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/report/incidents"
 )
 
@@ -19,6 +20,8 @@ type sentAlert struct {
 	notification
 	seen   time.Time
 	missed time.Time
+	// isDropped is true if an override has removed its rule. Only evenkeel's own evaluator then ends an alert at once.
+	isDropped bool
 }
 
 func (a *sentAlert) subject() string {
@@ -38,6 +41,11 @@ func (l *life) recorded() (all []*incidents.Incident) {
 func (l *life) checkIncidents(said report) {
 	h := &l.history
 	changed := h.follow(said)
+	for _, sent := range h.sent {
+		if sent.missed.Equal(time.Now()) {
+			sent.isDropped = l.truth.overrides(sent.alert(), enabledField, severityField)
+		}
+	}
 	// The record and the evaluator may be a poll apart, and decoding all incidents every minute would take too long.
 	margin := l.settings.interval + time.Minute
 	if age := time.Since(changed); age < margin || age >= margin+time.Minute && time.Now().Minute() != 0 {
@@ -101,8 +109,11 @@ func (a *sentAlert) matches(recorded *incidents.Alert, margin time.Duration) boo
 	if recorded.Fired.Sub(a.at).Abs() > margin {
 		return false
 	}
+	if a.isDropped {
+		margin += alertstate.KeepFiring
+	}
 	if recorded.Resolved.IsZero() {
-		return a.missed.IsZero()
+		return a.missed.IsZero() || time.Since(a.missed) < margin
 	}
 	return recorded.Resolved.After(a.seen.Add(-margin)) && (a.missed.IsZero() || recorded.Resolved.Before(a.missed.Add(margin)))
 }

@@ -14,7 +14,7 @@ import (
 const (
 	// maxAlerts limits the alerts of each name that an incident lists, and maxAlertEntries those in its timeline.
 	maxAlerts       = 100
-	maxAlertEntries = 10
+	maxAlertEntries = 5
 )
 
 // alertKey has the labels that make an alert another one in Alertmanager.
@@ -145,19 +145,22 @@ func (p *pass) fire(a Alert, in *live) *firing {
 
 // resolves sets when an alert without a cause has resolved, and reports whether it has. The rules keep it for a while.
 func (p *pass) resolves(f *firing) bool {
-	if f.Inactive.IsZero() && !p.hasPolled && p.now.Sub(p.LastPoll) > alertstate.KeepFiring {
-		f.Resolved = p.now
-		f.ResolvedAfter = p.LastPoll
-		return true
-	}
 	if f.Inactive.IsZero() {
 		f.Inactive = p.now
+		// Nothing has kept the alert firing while evenkeel was stopped.
+		if !p.hasPolled {
+			f.Inactive = p.LastPoll
+		}
 		p.change(saveNow)
 	}
 	if p.now.Sub(f.Inactive) < alertstate.KeepFiring {
 		return false
 	}
 	f.Resolved = f.Inactive.Add(alertstate.KeepFiring)
+	if !p.hasPolled {
+		f.Resolved = p.now
+		f.ResolvedAfter = p.LastPoll
+	}
 	return true
 }
 

@@ -39,6 +39,9 @@ func (in *live) describe() *Incident {
 	case in.IsPlanned && in.NodeNames != "":
 		out.Title = in.plannedWork() + " of " + in.NodeNames
 		out.Severity = cluster.SeverityInfo.String()
+		if worst.Rule == cluster.RulePending && !in.End.IsZero() {
+			out.Outcome = "no alert: each node was back in time"
+		}
 	case in.Scope == ScopeGroups && n > 1:
 		out.Title = cluster.Count(n) + " consumer groups stopped or fell behind together"
 	case in.Scope == ScopeTopics && n > 1:

@@ -30,6 +30,10 @@ type Filter struct {
 	Broker *int32
 	Group  string
 	Topic  string
+	// Problem is the text of a problem's key.
+	Problem    string
+	Scope      Scope
+	HasAlerted bool
 	// Owner selects the incidents of an owner, and those that concern all owners.
 	Owner string
 	// Search contains words that must all occur in an incident, in any case.
@@ -156,6 +160,12 @@ func (f *Filter) mayMatch(a *archived) bool {
 	if !f.includes(time.Unix(a.start, 0), time.Unix(a.end, 0).Add(maxPause)) {
 		return false
 	}
+	if f.HasAlerted && a.worth == hadNoAlert {
+		return false
+	}
+	if f.Scope != "" && !bytes.Contains(a.data, []byte(`"scope":"`+f.Scope+`"`)) {
+		return false
+	}
 	if f.Broker != nil && !bytes.Contains(a.data, []byte(`"brokers":`)) {
 		return false
 	}
@@ -178,6 +188,10 @@ func (in *Incident) lastActivity() time.Time {
 
 func (f *Filter) matchesSubjects(in *Incident) bool {
 	switch {
+	case f.HasAlerted && len(in.Alerts) == 0, f.Scope != "" && in.Scope != f.Scope:
+		return false
+	case f.Problem != "" && !in.hadProblem(f.Problem):
+		return false
 	case f.Broker != nil && !slices.Contains(in.Brokers, *f.Broker):
 		return false
 	case f.Group != "" && !slices.Contains(in.Groups.Names, shortenName(f.Group)):
@@ -187,6 +201,14 @@ func (f *Filter) matchesSubjects(in *Incident) bool {
 	}
 	concernsAll := in.Scope == ScopeCluster || in.Scope == ScopeRisk
 	return f.Owner == "" || concernsAll || slices.Contains(in.Owners, f.Owner)
+}
+
+func (in *Incident) hadProblem(key string) bool {
+	// A large stall lists the names of its groups, but not all of their problems.
+	if name, isGroup := strings.CutPrefix(key, string(cluster.KindGroup)+" "); isGroup && slices.Contains(in.Groups.Names, shortenName(name)) {
+		return true
+	}
+	return slices.ContainsFunc(in.Problems, func(p *Problem) bool { return p.Key.String() == key })
 }
 
 func (f *Filter) matchesSearch(in *Incident) bool {

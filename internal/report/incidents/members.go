@@ -51,23 +51,33 @@ type member struct {
 // gravity orders the states of problems. Higher values are worse, and earlier ones count first.
 type gravity [6]int
 
+// The places in a gravity.
+const (
+	severityGravity = iota
+	alertGravity
+	causeGravity
+	offlineGravity
+	rejectingGravity
+	sizeGravity
+)
+
 func (p *pass) gravityOf(f *finding) gravity {
-	g := gravity{-int(f.Severity), -alert.Importance(f.Alert), -int(f.Rank), 0, 0, f.Size}
-	if f.Alert == "" {
-		g[1] = -len(builtIn)
+	g := gravity{severityGravity: -int(f.Severity), alertGravity: -len(builtIn), causeGravity: -int(f.Rank), sizeGravity: f.Size}
+	if f.Alert != "" {
+		g[alertGravity] = -alert.Importance(f.Alert)
 	}
 	// The cause of a later failure is rather the new problem than the old one that shows it too.
 	if f.key.Later != "" {
-		g[2] = -math.MaxUint8
+		g[causeGravity] = -math.MaxUint8
 	}
 	// A group is worse while it is stopped or slow than while it catches up.
 	if f.group != nil {
-		g[2] = -slices.Index(cluster.GroupStatuses, f.group.Verdict.Status)
-		g[5] = int(p.lagOf(f.group))
+		g[causeGravity] = -slices.Index(cluster.GroupStatuses, f.group.Verdict.Status)
+		g[sizeGravity] = int(p.lagOf(f.group))
 	}
 	if z := p.s.Summary; z != nil && f.scope == ScopeCluster && f.Size > 0 {
-		g[3] = z.Offline
-		g[4] = z.UnderMinISR
+		g[offlineGravity] = z.Offline
+		g[rejectingGravity] = z.UnderMinISR
 	}
 	return g
 }
@@ -165,6 +175,12 @@ func (in *live) problem(key cluster.ProblemKey) *Problem {
 	return nil
 }
 
+// hasEntries reports whether the timeline follows a problem. Of groups or topics that fail together, it follows the first few.
+func (in *live) hasEntries(key cluster.ProblemKey) bool {
+	i := slices.IndexFunc(in.Problems, func(known *Problem) bool { return known.Key == key })
+	return i >= 0 && (in.Scope == ScopeCluster || i < minCrowd)
+}
+
 func (in *live) addProblem(f *finding) {
 	sameKind := 0
 	for _, known := range in.Problems {
@@ -216,6 +232,8 @@ func (p *pass) update(m *member, f *finding) {
 	if known := in.problem(f.key.ProblemKey); known != nil {
 		p.keepWorst(in, known, f)
 		p.keepDecision(known, f)
+	}
+	if in.hasEntries(f.key.ProblemKey) {
 		p.noteChange(m, f)
 	}
 }
@@ -231,24 +249,41 @@ func (p *pass) raiseLag(in *live, g *cluster.Group) {
 	}
 }
 
+// keepWorst keeps the worst effects of a problem, and its worst cause. These may be from different polls: a broker that was
+// down is only unreachable while it starts, but may have more effects then.
 func (p *pass) keepWorst(in *live, known *Problem, f *finding) {
 	now := p.gravityOf(f)
 	worst, isKnown := in.Worst[known.Key.String()]
-	if isKnown && (!f.Observed || slices.Compare(now[:], worst[:]) <= 0) {
+	if isKnown && !f.Observed {
 		return
 	}
+	if !isKnown {
+		worst = now
+	}
+	isWorse := !isKnown || slices.Compare(now[:], worst[:]) > 0
+	cause := max(now[causeGravity], worst[causeGravity])
+	hasWorseCause := now[causeGravity] > worst[causeGravity]
+	// A worse alert on a group has its own text, whatever the status.
+	isWorstSoFar := isWorse && (now[causeGravity] == cause || f.scope != ScopeCluster)
+	if hasWorseCause || isWorstSoFar {
+		known.Title = shorten(f.Text)
+		known.Reason = shorten(f.Reason)
+		p.change(savePeaks)
+	}
+	if isWorse {
+		worst = now
+		known.Severity = f.Severity.String()
+		known.Effects = nil
+		for _, e := range f.Effects {
+			known.Effects = append(known.Effects, shorten(e.String()))
+		}
+		p.change(savePeaks)
+	}
+	worst[causeGravity] = cause
 	if in.Worst == nil {
 		in.Worst = map[string]gravity{}
 	}
-	in.Worst[known.Key.String()] = now
-	known.Severity = f.Severity.String()
-	known.Title = shorten(f.Text)
-	known.Reason = shorten(f.Reason)
-	known.Effects = nil
-	for _, e := range f.Effects {
-		known.Effects = append(known.Effects, shorten(e.String()))
-	}
-	p.change(savePeaks)
+	in.Worst[known.Key.String()] = worst
 }
 
 // keepDecision keeps the decision that says most. An alert that has fired counts first, and then one that has covered
@@ -341,7 +376,9 @@ func (p *pass) leave(m *member) {
 	if !known.EndedAfter.IsZero() {
 		text = "No longer found: "
 	}
-	m.in.add(Entry{At: p.now, Kind: EntryRecovery, Text: text + known.Title})
+	if m.in.hasEntries(known.Key) {
+		m.in.add(Entry{At: p.now, Kind: EntryRecovery, Text: text + cmp.Or(m.Title, known.Title)})
+	}
 }
 
 // updateIncidents ends the incidents without members, and records for the others what concerns them as a whole.

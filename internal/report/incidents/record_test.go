@@ -150,8 +150,16 @@ func TestKeepsTheWorst(t *testing.T) {
 		p.Effects = []cluster.Effect{{Text: fmt.Sprint(size, " partitions are offline")}}
 		s.polls(time.Minute, p)
 	}
+	// The broker has more effects while it is starting, but that is not the cause.
+	starting := p
+	starting.Text = "Broker 1 is not responding"
+	starting.Rank++
+	starting.Alert = alert.ClusterUnreachable.Name
+	starting.Effects = []cluster.Effect{{Text: "9 partitions are offline"}}
+	s.polls(time.Minute, starting)
+	clustertest.Equal(t, "title", s.newest().Title, "Broker 1 is down")
 	clustertest.Equal(t, "effects", s.newest().Problems[0].Effects[0], "9 partitions are offline")
-	clustertest.Equal(t, "entries", len(s.newest().Timeline), 4)
+	clustertest.Equal(t, "entries", len(s.newest().Timeline), 5)
 }
 
 func TestGroupsWithinTheirObjective(t *testing.T) {
@@ -337,6 +345,9 @@ func TestFilter(t *testing.T) {
 	s.want(Filter{At: clustertest.T0.Add(11 * time.Minute)})
 	s.want(Filter{Since: clustertest.T0.Add(time.Hour)}, group, group)
 	s.want(Filter{Search: "down offline"}, broker)
+	s.want(Filter{Problem: "broker 1"}, broker)
+	s.want(Filter{Problem: "group other"}, group)
+	s.want(Filter{Scope: ScopeCluster, HasAlerted: true}, broker)
 	s.want(Filter{Before: s.List(Filter{Limit: 2}).Next}, broker)
 }
 
