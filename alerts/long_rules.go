@@ -1,5 +1,6 @@
 // The long rules compare the start of each problem with its delay themselves. People have installed them, so their
-// behavior and annotations are frozen: new features belong in short.go. evenkeel's own evaluator uses them too.
+// behavior and annotations are frozen: new features belong in short.go. evenkeel's own evaluator uses their labels and
+// annotations.
 
 package alerts
 

@@ -168,3 +168,44 @@ func inherit(o, old config.AlertOverride) config.AlertOverride {
 	o.Annotations = merge(old.Annotations, o.Annotations)
 	return o
 }
+
+// CheckClusters checks the settings that change an alert for only some clusters, groups or topics.
+func CheckClusters(cfg *config.Config) error {
+	if key := cfg.Alerts.TuningKey; key != "" && len(cfg.Alerts.RuleFiles) > 0 {
+		return fmt.Errorf("%s: cannot change the rules in alerts.rule_files; move your own rules to extra_rule_files", key)
+	}
+	for i := range cfg.Clusters {
+		overrides := cfg.Clusters[i].Alerts.Overrides
+		for _, name := range slices.Sorted(maps.Keys(overrides)) {
+			if err := checkClusterOverride(name, overrides[name]); err != nil {
+				return fmt.Errorf("clusters[%d].alerts.overrides.%s: %w", i, name, err)
+			}
+		}
+	}
+	return nil
+}
+
+func checkClusterOverride(name string, o config.AlertOverride) error {
+	const useGlobal = "move it to the alerts section at the top level"
+	a, isBuiltIn := alert.Defaults()[name]
+	switch {
+	case Replaced[name] != "":
+		return fmt.Errorf("replaced by %s; use that name", Replaced[name])
+	case !isBuiltIn:
+		return fmt.Errorf("unknown alert; a cluster can only override the built-in alerts: %s", strings.Join(alert.Names(), ", "))
+	case a.Expr != "":
+		return errors.New("cannot differ by cluster, because one rule decides it for all clusters; " + useGlobal)
+	case len(o.Annotations) > 0:
+		return errors.New("annotations cannot differ by cluster, because they are part of the rules; " + useGlobal +
+			", and use {{ $labels.kafka_cluster }} in the text")
+	case o.Threshold != nil && a.Unit == "":
+		return errNoThreshold
+	}
+	labels := merge(map[string]string{"severity": o.Severity}, o.Labels)
+	for _, label := range slices.Sorted(maps.Keys(labels)) {
+		if !isExportable(label, labels[label]) {
+			return fmt.Errorf("the label %s cannot differ by cluster, because it is a template or the rules need its name; %s", label, useGlobal)
+		}
+	}
+	return nil
+}

@@ -58,6 +58,8 @@ type alertSeries struct {
 	start  time.Time
 }
 
+func (s alertSeries) isFallback() bool { return s.labels[len(alertLabels)] != "" }
+
 func seriesOf(state cluster.AlertState, clusterID, fallback string) alertSeries {
 	values := []string{state.Name, state.Severity, "", "", "", "", "", clusterID, "", fallback}
 	if i := slices.Index(problemLabels, builtInAlerts[state.Name].Label); i >= 0 {
@@ -147,8 +149,7 @@ func fitSteps(text string, brief advice.Advice) string {
 // firingAlerts yields the alerts whose delay has passed, with the values of the alertLabels.
 func (v *view) firingAlerts(yield func(cluster.AlertState, []string) bool) {
 	for state, series := range v.activeAlerts {
-		isFallback := series.labels[len(alertLabels)] != ""
-		if isFallback || v.Finished.Before(state.Fires) {
+		if series.isFallback() || v.Finished.Before(state.Fires) {
 			continue
 		}
 		if !yield(state, series.labels[:len(alertLabels)]) {
@@ -205,4 +206,34 @@ func (v *view) ownerOf(a *alert.Alert, subject string) string {
 	default:
 		return ""
 	}
+}
+
+// Alert is an alert as evenkeel has decided it.
+type Alert struct {
+	Name string
+	// Labels identify the alert in its cluster. They leave out the configured ones, and a severity that is always the same.
+	Labels map[string]string
+	Start  time.Time
+	// IsDue is false while the alert is pending.
+	IsDue bool
+}
+
+func (v *view) decidedAlerts() (all []Alert) {
+	for state, series := range v.activeAlerts {
+		if series.isFallback() {
+			continue
+		}
+		a := builtInAlerts[state.Name]
+		labels := map[string]string{"owner": v.ownerOf(&a, state.Subject)}
+		for i, name := range alertLabels {
+			labels[name] = metrics.LabelValue(series.labels[i])
+		}
+		delete(labels, "alert")
+		if a.Severity != "" {
+			delete(labels, "severity")
+		}
+		maps.DeleteFunc(labels, func(_, value string) bool { return value == "" })
+		all = append(all, Alert{Name: state.Name, Labels: labels, Start: state.Start, IsDue: !v.Finished.Before(state.Fires)})
+	}
+	return all
 }

@@ -53,6 +53,8 @@ type Encoded struct {
 	Self    metrics.Part   // metrics of evenkeel itself, exposed even if the snapshot is stale
 	// Samples are the requested samples, without the label kafka_cluster.
 	Samples []metrics.Sample
+	// Alerts are those that are pending or firing.
+	Alerts []Alert
 	// HasPartitionSeries is true unless the per-partition series of both topics and groups are turned off.
 	HasPartitionSeries bool
 	// Failed are the names of the collectors that failed.
@@ -96,6 +98,7 @@ func (e *Exposition) Encode(s *cluster.Snapshot, wanted func(metric string) bool
 		return Encoded{}, fmt.Errorf("encode evenkeel's own metrics of cluster %s: %w", s.Cluster, err)
 	}
 	out.Samples = append(out.Samples, samples...)
+	out.Alerts = v.decidedAlerts()
 	return out, nil
 }
 

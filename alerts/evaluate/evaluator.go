@@ -43,7 +43,12 @@ type Poll struct {
 	Unavailable func(metric string) bool
 	// Annotate may change the annotations of an alert after their templates were expanded. It may be nil.
 	Annotate func(alert labels.Labels, annotations *labels.Builder)
+	// Decisions contains the results of the rules that [UseDecisions], by their names.
+	Decisions map[string]Decision
 }
+
+// Decision contains the series of a rule that evenkeel has decided itself. Their values are the Unix times of their starts.
+type Decision struct{ Due, Pending promql.Vector }
 
 // Options are the options of an Evaluator.
 type Options struct {
@@ -139,11 +144,8 @@ func (e *Evaluator) evaluateRules(ctx context.Context, p Poll) (changed bool) {
 			r.Frozen = true
 			continue
 		}
-		active, err := e.evaluate(ctx, r.Rule, r.Expr, p)
-		r.waiting = nil
-		if err == nil && r.PendingExpr != "" {
-			r.waiting, err = e.evaluate(ctx, r.Rule, r.PendingExpr, p)
-		}
+		active, waiting, err := e.evaluateRule(ctx, r.Rule, p)
+		r.waiting = waiting
 		if ctx.Err() != nil {
 			return changed // labels and annotations may contain errors of canceled queries
 		}
@@ -157,7 +159,7 @@ func (e *Evaluator) evaluateRules(ctx context.Context, p Poll) (changed bool) {
 		if gap := now.Sub(r.lastEvaluated); !r.lastEvaluated.IsZero() && (wasFrozen || gap > e.opts.MaxGap || gap < 0) {
 			r.resume(gap)
 		}
-		r.backdateEnds()
+		r.backdateEnds(active)
 		r.lastEvaluated = now
 		changed = r.update(active, now) || changed
 	}
@@ -184,19 +186,42 @@ func (e *Evaluator) setError(r *ruleState, err error) {
 	r.Failed = err
 }
 
+// evaluateRule returns the alerts whose condition is true, and those that are waiting for a delay inside the rule.
+func (e *Evaluator) evaluateRule(ctx context.Context, r *Rule, p Poll) (active, waiting map[string]*Alert, err error) {
+	if r.isDecided {
+		active, err = e.alertsOf(ctx, r, p.Decisions[r.Name].Due, p)
+		if err == nil {
+			waiting, err = e.alertsOf(ctx, r, p.Decisions[r.Name].Pending, p)
+		}
+		return active, waiting, err
+	}
+	active, err = e.evaluate(ctx, r, r.Expr, p)
+	if err == nil && r.PendingExpr != "" {
+		waiting, err = e.evaluate(ctx, r, r.PendingExpr, p)
+	}
+	return active, waiting, err
+}
+
 // evaluate returns the alerts for the current results of one of a rule's expressions, by key. Their
 // states are not set.
 func (e *Evaluator) evaluate(ctx context.Context, r *Rule, expr string, p Poll) (map[string]*Alert, error) {
-	now := p.At
 	// Most rules select problems that do not exist. A query would take longer than the poll.
 	if r.needsFirst && len(e.store.find(r.selectors[0])) == 0 {
 		return nil, nil
 	}
-	vector, err := e.query(ctx, expr, now)
+	vector, err := e.query(ctx, expr, p.At)
 	if err != nil {
 		return nil, err
 	}
-	x := expander{env: e.opts.Environment, now: now, query: e.query}
+	return e.alertsOf(ctx, r, vector, p)
+}
+
+// alertsOf expands the labels and annotations of a rule for each of some series.
+func (e *Evaluator) alertsOf(ctx context.Context, r *Rule, vector promql.Vector, p Poll) (map[string]*Alert, error) {
+	if len(vector) == 0 {
+		return nil, nil
+	}
+	x := expander{env: e.opts.Environment, now: p.At, query: e.query}
 	active := make(map[string]*Alert, len(vector))
 	for _, s := range vector {
 		data := x.data(s)

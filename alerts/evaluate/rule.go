@@ -31,6 +31,9 @@ type Rule struct {
 	// time since when they are pending. It may be empty.
 	PendingExpr string
 
+	// isDecided is true if [Poll.Decisions] replaces the expressions.
+	isDecided bool
+
 	selectors []selector // in Expr and the templates
 	// hasQuery contains the templates that run a query.
 	hasQuery map[string]bool
@@ -86,6 +89,14 @@ func newRule(g *rulefmt.RuleGroup, r *rulefmt.Rule) (*Rule, error) {
 	tree, _ := exprParser.ParseExpr(r.Expr)
 	rule.needsFirst = requiredSelector(tree) != ""
 	return rule, rule.addTemplateSelectors()
+}
+
+// UseDecisions makes a rule take its results from [Poll.Decisions], so that only its templates read samples.
+func UseDecisions(r *Rule) error {
+	r.isDecided = true
+	r.Metrics = nil
+	r.selectors = nil
+	return r.addTemplateSelectors()
 }
 
 func (r *Rule) addTemplateSelectors() error {

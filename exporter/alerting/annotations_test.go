@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
+	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -68,7 +69,12 @@ func annotationsWith(t *testing.T, settings string) map[string]string {
 	samples := []evaluate.Sample{
 		{Metric: "kafka_problem_start_timestamp_seconds", Names: []string{"kafka_cluster", "alert"}, Values: []string{"c", name}, Value: 60},
 	}
-	e.Observe(t.Context(), evaluate.Poll{At: time.Unix(600, 0), Samples: slices.Values(samples), Annotate: annotator(s, "http://e", plan.custom)})
+	e.Observe(t.Context(), evaluate.Poll{
+		At:        time.Unix(600, 0),
+		Samples:   slices.Values(samples),
+		Decisions: decisions("c", []collectors.Alert{{Name: name, Start: time.Unix(60, 0), IsDue: true}}),
+		Annotate:  annotator(s, "http://e", plan.custom),
+	})
 	if len(e.Alerts()) != 1 {
 		t.Fatalf("got the alerts %v", e.Alerts())
 	}

@@ -132,9 +132,10 @@ func (m *Manager) Observe(s *cluster.Snapshot, encoded collectors.Encoded) {
 	}
 	m.queue[s.Cluster] = func() {
 		m.evaluate(active, s.Cluster, evaluate.Poll{
-			At:       s.Finished,
-			Samples:  pollSamples(s.Cluster, encoded.Samples, m.gather(active, s.Cluster)),
-			Annotate: annotator(s, active.environment.ExternalURL.String(), active.custom),
+			At:        s.Finished,
+			Samples:   pollSamples(s.Cluster, encoded.Samples, m.gather(active, s.Cluster)),
+			Decisions: decisions(s.Cluster, encoded.Alerts),
+			Annotate:  annotator(s, active.environment.ExternalURL.String(), active.custom),
 			Unavailable: func(metric string) bool {
 				collector, _ := collectorOf(metric)
 				return encoded.Failed[collector]

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/url"
 	"regexp"
 	"slices"
@@ -21,7 +22,6 @@ import (
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
-	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
 )
@@ -43,7 +43,10 @@ type Plan struct {
 
 // NewPlan reads the rule files.
 func NewPlan(cfg *config.Config) (*Plan, error) {
-	files, err := ruleFiles(cfg.Alerts)
+	if err := alerts.CheckClusters(cfg); err != nil {
+		return nil, err
+	}
+	builtInFiles, ownFiles, err := ruleFiles(cfg)
 	if err != nil || !cfg.Alerts.Evaluate {
 		return &Plan{}, err
 	}
@@ -51,15 +54,16 @@ func NewPlan(cfg *config.Config) (*Plan, error) {
 	if err != nil {
 		return nil, fmt.Errorf("web.external_url: %w", err)
 	}
-	clusterRules, processRules, err := parseRules(files)
-	if err != nil {
+	builtInRules, processRules, builtInErr := parseBuiltIn(builtInFiles)
+	ownRules, ownProcessRules, ownErr := parseRules(ownFiles)
+	if err := cmp.Or(builtInErr, ownErr); err != nil {
 		return nil, err
 	}
 	p := &Plan{
 		environment: evaluate.Environment{ExternalURL: *externalURL, ExternalLabels: cfg.Alerts.Labels},
 		options:     map[string]evaluate.Options{},
 		used:        map[string]bool{},
-		custom:      customAnnotations(clusterRules),
+		custom:      map[annotationKey]bool{},
 	}
 	for i, am := range cfg.Alerts.Alertmanagers {
 		client, err := newClient(am)
@@ -68,22 +72,58 @@ func NewPlan(cfg *config.Config) (*Plan, error) {
 		}
 		p.alertmanagers = append(p.alertmanagers, notify.Options{URL: am.URL, Client: client, Redact: redactPassword(am.BasicAuth)})
 	}
-	p.addEvaluator(Process, processRules, 4*processInterval, nil)
+	p.addEvaluator(Process, slices.Concat(processRules, ownProcessRules), 4*processInterval, nil)
 	for _, c := range cfg.Clusters {
-		p.addEvaluator(c.Name, clusterRules, watch.MaxAge(c.Poll), c.Labels)
-	}
-	for _, r := range clusterRules {
-		for _, metric := range r.Reads() {
-			p.used[metric] = true
+		rules := builtInRules
+		if len(c.Alerts.Overrides) > 0 {
+			rules, err = builtInRulesOf(cfg.Alerts, &c)
+			if err != nil {
+				return nil, fmt.Errorf("cluster %s: %w", c.Name, err)
+			}
 		}
+		p.addEvaluator(c.Name, slices.Concat(rules, ownRules), watch.MaxAge(c.Poll), c.Labels)
 	}
-	p.gathers = slices.ContainsFunc(slices.Concat(clusterRules, processRules), func(r *evaluate.Rule) bool {
-		return slices.ContainsFunc(r.Reads(), isGathered)
-	})
 	return p, nil
 }
 
+// builtInRulesOf returns the rules for a cluster with overrides of its own.
+func builtInRulesOf(cfg config.Alerts, c *config.Cluster) ([]*evaluate.Rule, error) {
+	cfg.Overrides = c.AlertOverrides
+	files, err := alerts.ForEvaluator(cfg)
+	if err != nil {
+		return nil, err
+	}
+	rules, _, err := parseBuiltIn(files)
+	return rules, err
+}
+
+// parseBuiltIn returns rules that only supply the labels and annotations for evenkeel's decisions. These are the long
+// rules, so that the alerts and their stored state are the same as in earlier releases.
+func parseBuiltIn(files []alerts.File) (clusterRules, processRules []*evaluate.Rule, err error) {
+	clusterRules, processRules, err = parseRules(files)
+	for _, r := range clusterRules {
+		// The diagnosis replaces this text, so its queries would be wasted.
+		const description = "description"
+		if r.Annotations[description] == builtInAnnotations()[annotationKey{r.Name, description}] {
+			delete(r.Annotations, description)
+		}
+		err = cmp.Or(err, evaluate.UseDecisions(r))
+	}
+	return clusterRules, processRules, err
+}
+
 func (p *Plan) addEvaluator(name string, rules []*evaluate.Rule, maxGap time.Duration, clusterLabels map[string]string) {
+	for _, r := range rules {
+		p.gathers = p.gathers || slices.ContainsFunc(r.Reads(), isGathered)
+	}
+	if name != Process {
+		maps.Copy(p.custom, customAnnotations(rules))
+		for _, r := range rules {
+			for _, metric := range r.Reads() {
+				p.used[metric] = true
+			}
+		}
+	}
 	environment := p.environment
 	environment.AlertLabels = clusterLabels
 	p.options[name] = evaluate.Options{
@@ -94,28 +134,39 @@ func (p *Plan) addEvaluator(name string, rules []*evaluate.Rule, maxGap time.Dur
 	}
 }
 
-// ruleFiles returns the user's own rules, and the built-in ones unless rule_files replaces them.
-func ruleFiles(cfg config.Alerts) (builtIn []alerts.File, err error) {
-	var table alert.Table
+// ruleFiles returns the built-in rules unless rule_files replaces them, and the user's own rules.
+func ruleFiles(all *config.Config) (builtIn, own []alerts.File, err error) {
+	cfg := all.Alerts
+	isEnabled := map[string]bool{}
 	if len(cfg.RuleFiles) == 0 {
 		builtIn, err = alerts.ForEvaluator(cfg)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		// The overrides have just been validated.
-		table, _ = alerts.Table(cfg.Overrides)
+		addEnabled(isEnabled, cfg.Overrides)
+		for i := range all.Clusters {
+			addEnabled(isEnabled, all.Clusters[i].AlertOverrides)
+		}
 	}
 	own, ownErr := readRuleFiles("rule_files", cfg.RuleFiles, nil)
-	extra, extraErr := readRuleFiles("extra_rule_files", cfg.ExtraRuleFiles, table)
+	extra, extraErr := readRuleFiles("extra_rule_files", cfg.ExtraRuleFiles, isEnabled)
 	if err := cmp.Or(ownErr, extraErr); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	own, err = alerts.Override(append(own, extra...), cfg)
-	return append(builtIn, own...), err
+	return builtIn, own, err
 }
 
-// readRuleFiles rejects the names of the enabled alerts in a table, because diagnoses and overrides find a rule by its name.
-func readRuleFiles(key string, names []string, table alert.Table) (files []alerts.File, err error) {
+// addEnabled adds the built-in alerts that are enabled with some valid overrides.
+func addEnabled(isEnabled map[string]bool, overrides map[string]config.AlertOverride) {
+	table, _ := alerts.Table(overrides)
+	for name, a := range table {
+		isEnabled[name] = isEnabled[name] || !a.Disabled
+	}
+}
+
+// readRuleFiles rejects the names of the enabled built-in alerts, because diagnoses and overrides find a rule by its name.
+func readRuleFiles(key string, names []string, isEnabled map[string]bool) (files []alerts.File, err error) {
 	count := 0
 	for _, name := range names {
 		content, err := config.ReadFile(name)
@@ -127,7 +178,7 @@ func readRuleFiles(key string, names []string, table alert.Table) (files []alert
 			return nil, err
 		}
 		for _, r := range rules {
-			if a, exists := table[r.Alert]; exists && !a.Disabled {
+			if isEnabled[r.Alert] {
 				return nil, fmt.Errorf("alerts.%s: %s: %s is a built-in alert; rename your rule, or change the built-in one with alerts.overrides", key, name, r.Alert)
 			}
 		}

@@ -72,10 +72,9 @@ func TestExtraRuleFiles(t *testing.T) {
 	if err := os.WriteFile(file, []byte("groups: [{name: g, rules: [{alert: Backlog, expr: kafka_consumergroup_lag_sum > 1}]}]"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	builtIn, _ := ruleFiles(config.Alerts{})
-	all, err := ruleFiles(config.Alerts{ExtraRuleFiles: []string{file}, Labels: map[string]string{"team": "a"}})
-	if err != nil || len(all) != len(builtIn)+1 || !strings.Contains(string(all[len(builtIn)].Content), "team: a") {
-		t.Errorf("got %d files for %d built-in ones, want one more with the labels: %v", len(all), len(builtIn), err)
+	builtIn, own, err := ruleFiles(&config.Config{Alerts: config.Alerts{ExtraRuleFiles: []string{file}, Labels: map[string]string{"team": "a"}}})
+	if err != nil || len(builtIn) == 0 || len(own) != 1 || !strings.Contains(string(own[0].Content), "team: a") {
+		t.Errorf("got %d built-in files and %d others, want one other with the labels: %v", len(builtIn), len(own), err)
 	}
 }
 
@@ -86,11 +85,46 @@ func TestExtraRuleWithBuiltInName(t *testing.T) {
 		t.Fatal(err)
 	}
 	cfg := config.Alerts{ExtraRuleFiles: []string{file}}
-	if _, err := ruleFiles(cfg); err == nil || !strings.Contains(err.Error(), file+": "+name) {
+	if _, _, err := ruleFiles(&config.Config{Alerts: cfg}); err == nil || !strings.Contains(err.Error(), file+": "+name) {
 		t.Errorf("got %v, want an error with the file and the alert", err)
 	}
 	cfg.Overrides = map[string]config.AlertOverride{name: {Enabled: new(false)}}
-	if _, err := ruleFiles(cfg); err != nil {
+	if _, _, err := ruleFiles(&config.Config{Alerts: cfg}); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestRefusesWhatCannotDiffer(t *testing.T) {
+	for override, want := range map[string]string{
+		"KafkaBrokerDown: {for: 1h, labels: {team: a}}":     "",
+		"EvenkeelAbsent: {for: 1h}":                         "one rule decides",
+		"KafkaBrokerDown: {annotations: {a: b}}":            "annotations cannot differ",
+		"KafkaBrokerDown: {labels: {a: '{{ $labels.b }}'}}": "label a cannot differ",
+		"KafkaBrokerDown: {severity: '{{ $labels.b }}'}":    "label severity cannot differ",
+		"KafkaBrokerDown: {labels: {topic: a}}":             "label topic cannot differ",
+		"KafkaBrokerDown: {threshold: 1}":                   "no threshold",
+		"KafkaBrokerdown: {for: 1h}":                        "unknown alert",
+		"KafkaConsumerGroupStalled: {for: 1h}":              "replaced by KafkaConsumerGroupLagging",
+	} {
+		cfg, err := config.Parse("test.yml", []byte("clusters: [{name: c, kafka: {brokers: ['127.0.0.1:1']}, alerts: {overrides: {"+override+"}}}]"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = NewPlan(cfg)
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", override, err, want)
+		}
+	}
+}
+
+// The built-in alerts only look up the address of an unnamed cluster, so polls collect no other samples.
+func TestBuiltInAlertsRunNoQuery(t *testing.T) {
+	cfg, err := config.Parse("test.yml", []byte("clusters: [{name: c, kafka: {brokers: ['127.0.0.1:1']}}]\nalerts: {evaluate: true}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	plan, err := NewPlan(cfg)
+	if err != nil || len(plan.used) > 1 || plan.gathers {
+		t.Errorf("got %+v, %v", plan.used, err)
 	}
 }

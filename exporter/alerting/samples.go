@@ -5,7 +5,11 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/prometheus/prometheus/model/labels"
+	"github.com/prometheus/prometheus/promql"
+
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
+	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
 )
 
@@ -56,4 +60,23 @@ func (m *Manager) gather(active *activePlan, cluster string) []evaluate.Sample {
 		}
 	}
 	return all
+}
+
+// decisions returns the built-in alerts as the series that their long rules would find.
+func decisions(cluster string, all []collectors.Alert) map[string]evaluate.Decision {
+	byName := map[string]evaluate.Decision{}
+	for _, a := range all {
+		series := promql.Sample{
+			Metric: labels.NewBuilder(labels.FromMap(a.Labels)).Set(metrics.ClusterLabel, cluster).Labels(),
+			F:      float64(a.Start.Unix()),
+		}
+		d := byName[a.Name]
+		if a.IsDue {
+			d.Due = append(d.Due, series)
+		} else {
+			d.Pending = append(d.Pending, series)
+		}
+		byName[a.Name] = d
+	}
+	return byName
 }

@@ -158,7 +158,9 @@ func (w *Watcher) Handle(r poll.Result) {
 	}
 	w.save(r)
 	published := encoded
-	published.Samples = nil // only for alerting rules
+	// Only the alerting rules need these.
+	published.Samples = nil
+	published.Alerts = nil
 	w.Publish(&Published{Snapshot: r.Snapshot, Encoded: published})
 	w.alerts.Observe(r.Snapshot, encoded)
 	w.succeed()

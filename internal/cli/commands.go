@@ -304,6 +304,10 @@ func runRules(configFile, directory string, isShort bool, clusterLabels ...strin
 	if err != nil {
 		return fail(exitInvalid, err)
 	}
+	if key := cfg.Alerts.TuningKey; key != "" && !isShort {
+		return fail(exitInvalid, fmt.Errorf("%s: the long rules have the same delay and severity for all clusters, groups and topics; "+
+			"use evenkeel rules --short, or remove this key", key))
+	}
 	cfg.Alerts.ClusterLabels = append(cfg.Alerts.ClusterLabels, clusterLabels...)
 	long, longErr := alerts.ForPrometheus(cfg.Alerts)
 	short, shortErr := alerts.Short(cfg.Alerts)

@@ -170,6 +170,24 @@ func TestRulesOfDisabledGroup(t *testing.T) {
 	}
 }
 
+func TestLongRulesRefuseTuning(t *testing.T) {
+	for cluster, want := range map[string]int{
+		"alerts: {overrides: {KafkaBrokerDown: {for: 1h}}}":             exitInvalid,
+		"groups: {objectives: [{max_lag: 1m}, {max_lag: 1m, for: 0s}]}": exitInvalid,
+		"topics: {objectives: [{match: a, expect: nothing, for: 1m}]}":  exitInvalid,
+		"groups: {objectives: [{max_lag: 1m}]}, alerts: {}":             0,
+	} {
+		dir := t.TempDir()
+		file := filepath.Join(dir, "evenkeel.yml")
+		if err := os.WriteFile(file, []byte("clusters: [{name: a}, {name: b, "+cluster+"}]"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if long, short := runRules(file, dir, false), runRules(file, dir, true); long != want || short != 0 {
+			t.Errorf("%s: got the status %d for the long rules and %d for the short ones, want %d and 0", cluster, long, short, want)
+		}
+	}
+}
+
 // TestSwitchingRules checks that a directory never has both forms of an alert.
 func TestSwitchingRules(t *testing.T) {
 	dir := t.TempDir()

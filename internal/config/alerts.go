@@ -29,6 +29,9 @@ type Alerts struct {
 	Annotations map[string]string `yaml:"annotations"`
 	// ClusterLabels are the names of the clusters' labels, which the rules for Prometheus keep.
 	ClusterLabels []string `yaml:"-"`
+	// TuningKey is the first key that changes an alert for only some clusters, groups or topics, or "". No rule with a
+	// delay of its own can follow it.
+	TuningKey string `yaml:"-"`
 }
 
 // AlertOverride changes the rules of an alert. Zero fields change nothing.
@@ -69,11 +72,8 @@ func (a *Alerts) validate() error {
 	if err := cmp.Or(validLabels(a.Labels), validAnnotations(a.Annotations)); err != nil {
 		return err
 	}
-	for _, name := range slices.Sorted(maps.Keys(a.Overrides)) {
-		o := a.Overrides[name]
-		if err := cmp.Or(validLabels(o.Labels), validAnnotations(o.Annotations), within("severity", validTemplate(o.Severity))); err != nil {
-			return within(joinPath("overrides", name), err)
-		}
+	if err := validOverrides(a.Overrides); err != nil {
+		return err
 	}
 	for i, m := range a.Alertmanagers {
 		path := fmt.Sprintf("alertmanagers[%d]", i)
@@ -82,6 +82,16 @@ func (a *Alerts) validate() error {
 		}
 		if slices.ContainsFunc(a.Alertmanagers[:i], func(other Alertmanager) bool { return other.URL == m.URL }) {
 			return errorAt(path+".url", "is in the list twice")
+		}
+	}
+	return nil
+}
+
+func validOverrides(overrides map[string]AlertOverride) error {
+	for _, name := range slices.Sorted(maps.Keys(overrides)) {
+		o := overrides[name]
+		if err := cmp.Or(validLabels(o.Labels), validAnnotations(o.Annotations), within("severity", validTemplate(o.Severity))); err != nil {
+			return within(joinPath("overrides", name), err)
 		}
 	}
 	return nil

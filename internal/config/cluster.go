@@ -40,19 +40,20 @@ type Cluster struct {
 	Kafka      Kafka `yaml:"kafka"`
 	// ZooKeeper is nil if evenkeel must not connect to the ensemble. The cluster may have one
 	// nevertheless.
-	ZooKeeper *ZooKeeper `yaml:"zookeeper"`
-	Poll      Poll       `yaml:"poll"`
-	Metrics   Metrics    `yaml:"metrics"`
-	Topics    Topics     `yaml:"topics"`
-	Groups    Groups     `yaml:"groups"`
-	Rebalance Rebalance  `yaml:"rebalance"`
-	Probe     Probe      `yaml:"probe"`
-	Risks     Risks      `yaml:"risks"`
-	Owners    Owners     `yaml:"owners"`
-	Shard     Shard      `yaml:"-"` // from a flag, because instances share the file
+	ZooKeeper *ZooKeeper    `yaml:"zookeeper"`
+	Poll      Poll          `yaml:"poll"`
+	Metrics   Metrics       `yaml:"metrics"`
+	Topics    Topics        `yaml:"topics"`
+	Groups    Groups        `yaml:"groups"`
+	Rebalance Rebalance     `yaml:"rebalance"`
+	Probe     Probe         `yaml:"probe"`
+	Risks     Risks         `yaml:"risks"`
+	Owners    Owners        `yaml:"owners"`
+	Alerts    ClusterAlerts `yaml:"alerts" digest:"omitzero"`
+	Shard     Shard         `yaml:"-"` // from a flag, because instances share the file
 	// SharesState is true if a server joins the Kafka group in every mode. It comes from a flag.
 	SharesState bool `yaml:"-" digest:"omitzero"`
-	// AlertOverrides are those of all clusters, from Alerts.
+	// AlertOverrides are the cluster's own, merged over those of all clusters.
 	AlertOverrides map[string]AlertOverride `yaml:"-"`
 	// AlertLabels are those of all alerts.
 	AlertLabels map[string]string `yaml:"-" digest:"omitzero"`
@@ -155,6 +156,8 @@ type TopicObjective struct {
 	MaxSilence time.Duration  `yaml:"max_silence" min:"1"`
 	Expect     string         `yaml:"expect" choices:"nothing"`
 	Severity   Severity       `yaml:"severity" choices:"warning, critical"`
+	// For replaces the delay of the alert, unless it is nil.
+	For *time.Duration `yaml:"for" digest:"omitzero"`
 }
 
 // PerPartition is whether topics have series for each partition.
@@ -191,6 +194,8 @@ type Objective struct {
 	Severity Severity       `yaml:"severity" choices:"warning, critical"` // of the alert
 	// Strict turns off all exemptions, so that the groups alert whenever they are behind.
 	Strict bool `yaml:"strict"`
+	// For replaces the delay of the alert, unless it is nil.
+	For *time.Duration `yaml:"for" digest:"omitzero"`
 }
 
 // Severity is the severity of an alert.
@@ -366,6 +371,7 @@ func (c *Cluster) validate() error {
 		within("rebalance", c.Rebalance.validate()),
 		within("probe", c.Probe.validate()),
 		within("risks", c.Risks.validate()),
+		within("alerts", validOverrides(c.Alerts.Overrides)),
 		c.completeOwners(),
 	)
 }

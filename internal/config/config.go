@@ -127,11 +127,12 @@ func (s *source) config(root *yaml.Node, locate func(error) error) (*Config, err
 		if c.ZooKeeper != nil {
 			warnings = append(warnings, within(path+".zookeeper", c.ZooKeeper.TLS.warning()), within(path+".zookeeper", c.ZooKeeper.chrootWarning()))
 		}
-		c.AlertOverrides = cfg.Alerts.Overrides
+		c.AlertOverrides = mergeOverrides(cfg.Alerts.Overrides, c.Alerts.Overrides)
 		c.AlertLabels = cfg.Alerts.Labels
 		c.ExternalURL = cfg.Web.ExternalURL
 		c.complete()
 	}
+	cfg.Alerts.TuningKey = firstTuningKey(root)
 	if err := cfg.validate(); err != nil {
 		err = locate(s.atProperty(err))
 		if !slices.ContainsFunc(cfg.Clusters, func(c Cluster) bool { return c.Name != "" || len(c.Addresses()) > 0 }) {
@@ -188,6 +189,7 @@ func LoadAlerts(path string) (*Config, error) {
 		return nil, err
 	}
 	clusterLabels := labelNames(root)
+	tuningKey := firstTuningKey(root)
 	if root.Kind == yaml.MappingNode {
 		s.dropOtherSections(root)
 	}
@@ -205,6 +207,7 @@ func LoadAlerts(path string) (*Config, error) {
 		cfg.Warnings = append(cfg.Warnings, s.locate(warning))
 	}
 	cfg.Alerts.ClusterLabels = clusterLabels
+	cfg.Alerts.TuningKey = tuningKey
 	return cfg, nil
 }
 

@@ -34,6 +34,9 @@ func SuggestMaxLag(g Groups, group string, maxLag time.Duration) string {
 		if o.Strict {
 			b.WriteString(", strict: true")
 		}
+		if o.For != nil {
+			b.WriteString(", for: " + FormatDuration(*o.For))
+		}
 		b.WriteString("}\n")
 	}
 	return b.String()

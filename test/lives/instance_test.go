@@ -1,6 +1,7 @@
 package lives
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -47,6 +48,8 @@ type settings struct {
 	override      override
 	// moreOverrides are entries of alerts.overrides that the truth does not know.
 	moreOverrides []string
+	// clusterOverrides are those of the cluster, which the truth does not know either.
+	clusterOverrides string
 	// minISR is kafka.min_insync_replicas, or 0 if that is not set.
 	minISR int
 	// rulesFolder contains rule files that replace the built-in rules, unless it is empty.
@@ -61,19 +64,23 @@ type objective struct {
 	severity string
 	maxLag   time.Duration
 	isStrict bool
+	// delay is its "for", or empty. The truth does not know it.
+	delay string
 }
 
 func (o objective) String() string {
 	if o.group == "" {
 		return ""
 	}
-	return fmt.Sprintf("{match: %s, severity: %s, max_lag: %s, strict: %t}", o.group, o.severity, o.maxLag, o.isStrict)
+	return fmt.Sprintf("{match: %s, severity: %s, max_lag: %s, strict: %t, for: %s}", o.group, o.severity, o.maxLag, o.isStrict, cmp.Or(o.delay, "null"))
 }
 
 // trafficObjective is the entry of topics.objectives, if it has a topic. Without maxSilence, it expects nothing.
 type trafficObjective struct {
 	topic      string
 	maxSilence time.Duration
+	// delay is its "for", or empty. The truth does not know it.
+	delay string
 }
 
 func (o trafficObjective) String() string {
@@ -83,7 +90,7 @@ func (o trafficObjective) String() string {
 	case o.maxSilence == 0:
 		return fmt.Sprintf("{match: %s, expect: nothing}", o.topic)
 	default:
-		return fmt.Sprintf("{match: %s, max_silence: %s}", o.topic, o.maxSilence)
+		return fmt.Sprintf("{match: %s, max_silence: %s, for: %s}", o.topic, o.maxSilence, cmp.Or(o.delay, "null"))
 	}
 }
 
@@ -167,6 +174,7 @@ alerts: {evaluate: true, overrides: {%s}, rule_files: [%s]}
 clusters:
   - {name: prod, %s,
      poll: {interval: %s},
+     alerts: {overrides: {%s}},
      topics: {exclude: %s, objectives: [%s]},
      groups: {exclude: %s, quiet: %s, watch: [%s], objectives: [%s]},
      rebalance: {mode: %q, settle: %s, lock_path: ""}}
@@ -217,7 +225,7 @@ func (i *instance) load() (*config.Config, error) {
 		s.mode = "off"
 	}
 	return config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, i.stateFile(), s.overrides(), s.ruleFiles(), i.life.Addresses(s.kafkaKeys()...), s.interval,
-		s.excludedTopic, s.traffic,
+		s.clusterOverrides, s.excludedTopic, s.traffic,
 		s.excludedGroup, s.quietGroup, s.watchedGroup, s.objective, s.mode, settle))
 }
 

@@ -52,10 +52,11 @@ func MayCover(table alert.Table, cause, effect cluster.AlertState) bool {
 }
 
 // setConditions sets the conditions of a problem with their starts, the most severe first. None is active yet.
-func (p *Finding) setConditions(table alert.Table, before map[AlertKey]cluster.AlertState, now time.Time) {
+func (p *Finding) setConditions(d *Detection, before map[AlertKey]cluster.AlertState) {
+	now := d.Snapshot.Finished
 	p.Alerts = nil
 	for _, name := range p.Conditions {
-		a := table[name]
+		a := d.alertOf(AlertKey{name, p.Subject})
 		state := cluster.AlertState{Name: name, Severity: cmp.Or(a.Severity, p.ObjectiveSeverity), Start: now}
 		if a.Label != "" {
 			state.Subject = p.Subject
@@ -125,9 +126,9 @@ func compareStages(a, b cluster.AlertState) int {
 }
 
 // startingAt returns an alert whose delay begins at another time.
-func startingAt(state cluster.AlertState, start time.Time, table alert.Table) cluster.AlertState {
+func (d *Detection) startingAt(state cluster.AlertState, start time.Time) cluster.AlertState {
 	state.Start = start
-	state.Fires = start.Add(table[state.Name].After)
+	state.Fires = start.Add(d.alertOf(keyOf(state)).After)
 	return state
 }
 

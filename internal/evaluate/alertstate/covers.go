@@ -104,7 +104,7 @@ func isHidden(r *round, c *alertCase) bool { return r.hiderOf(c).Name != "" }
 func waitForSight(r *round, c *alertCase) outcome {
 	hider := r.hiderOf(c)
 	if !r.now.Before(hider.Fires) {
-		c.NotBefore = r.now.Add(min(r.table[c.Alert].After, maxRecheck))
+		c.NotBefore = r.now.Add(min(r.d.alertOf(c.alertKey()).After, maxRecheck))
 	}
 	return outcome{alert: hider.Name}
 }

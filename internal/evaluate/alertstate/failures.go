@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -132,12 +131,12 @@ func (f *failure) take(o Observation, problem cluster.ProblemKey) {
 }
 
 // ownAlert returns the alert that the present occurrence would have on a healthy cluster.
-func (f *failure) ownAlert(condition cluster.AlertState, delayStart time.Time, table alert.Table) cluster.AlertState {
+func (f *failure) ownAlert(condition cluster.AlertState, delayStart time.Time, d *Detection) cluster.AlertState {
 	if f.IsIndirect || !f.HasOwnDelay && delayStart.IsZero() {
 		return condition
 	}
 	if start := cmp.Or(delayStart, f.last().Start); start.After(condition.Start) {
-		return startingAt(condition, start, table)
+		return d.startingAt(condition, start)
 	}
 	return condition
 }

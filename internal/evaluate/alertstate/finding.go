@@ -18,6 +18,8 @@ type Detection struct {
 	// Early contains the problems that are too new to be shown. Their time counts if they keep coming back.
 	Early []*Finding
 
+	// Delay returns the delay of an alert for one subject. If it is nil, all subjects have that of the alert.
+	Delay func(name, subject string) time.Duration
 	// Sees reports whether the snapshot has the data in which the checks would find a problem.
 	Sees func(*cluster.Problem) bool
 	// Observe returns the culprits of one of a problem's conditions. It may be nil.
@@ -39,6 +41,15 @@ type Detection struct {
 }
 
 func (d *Detection) ignores(key cluster.ProblemKey) bool { return d.Ignores != nil && d.Ignores(key) }
+
+// alertOf returns the settings of an alert for one subject.
+func (d *Detection) alertOf(key AlertKey) alert.Alert {
+	a := d.Alerts[key.Name]
+	if d.Delay != nil {
+		a.After = d.Delay(key.Name, key.Subject)
+	}
+	return a
+}
 
 // lacksPartitionsFor reports whether the condition of an alert is unknown, because the state of the partitions is.
 func (d *Detection) lacksPartitionsFor(name string) bool {

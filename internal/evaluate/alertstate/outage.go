@@ -38,7 +38,7 @@ func (r *round) useOutageClock(c *alertCase) {
 	seen := latest(c.own.Start, c.last().Start)
 	start = latest(start, seen.Add(minEvidence-r.table[c.Alert].After))
 	if start.Before(c.own.Start) {
-		c.own = startingAt(c.own, start, r.table)
+		c.own = r.d.startingAt(c.own, start)
 	}
 }
 

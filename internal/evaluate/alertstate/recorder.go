@@ -100,7 +100,7 @@ func (r *recorder) recordCondition(p *Finding, condition cluster.AlertState) {
 		}
 		if !hasCase[f] && (!o.IsIndirect || !hasDirect) {
 			hasCase[f] = true
-			r.cases = append(r.cases, &alertCase{failure: f, problem: p, own: f.ownAlert(condition, o.DelayStart, r.d.Alerts)})
+			r.cases = append(r.cases, &alertCase{failure: f, problem: p, own: f.ownAlert(condition, o.DelayStart, r.d)})
 		}
 	}
 }
@@ -151,7 +151,7 @@ func (r *recorder) extend(condition cluster.AlertState, o Observation) *failure 
 	}
 	// A culprit may recover and fail again without a poll seeing the gap.
 	if !f.IsPresent || o.LastHealthy.After(f.last().End) {
-		f.addOccurrence(s.Started, r.d.Alerts[f.Alert].After)
+		f.addOccurrence(s.Started, r.d.alertOf(f.alertKey()).After)
 	}
 	return f
 }
@@ -166,7 +166,7 @@ func (r *recorder) begin(f *failure, condition cluster.AlertState) {
 	for _, other := range others {
 		f.NotBefore = latest(f.NotBefore, other.NotBefore)
 	}
-	if !alert.MayRecur(r.d.Alerts[f.Alert]) {
+	if !alert.MayRecur(r.d.alertOf(f.alertKey())) {
 		f.By = AlertKey{}
 	}
 	if f.isOver(now) {

@@ -91,7 +91,7 @@ func (f *failure) noteProblem(p *cluster.Problem, d *Detection) {
 	case !f.IsRecurring && len(f.Occurrences) < 2:
 	case f.IsRecurring && !p.Observed:
 		f.UncheckedSince = cmp.Or(f.UncheckedSince, now)
-	case isMilder && now.Sub(f.Seen) < quietDelays*d.Alerts[f.Alert].After:
+	case isMilder && now.Sub(f.Seen) < quietDelays*d.alertOf(f.alertKey()).After:
 		// A broker that keeps failing stays the problem while its replicas catch up, unless another broker holds them up.
 	case p.Part && p.Visibility && !f.IsRecurring:
 		// The larger problem explains why evenkeel cannot see.
@@ -104,7 +104,7 @@ func (f *failure) noteProblem(p *cluster.Problem, d *Detection) {
 // advance counts the time since the last poll, and applies the rule for recurring failures. It returns false once the
 // failure is too old to matter.
 func (f *failure) advance(d *Detection, isPresent, isFirstPoll bool) bool {
-	a := d.Alerts[f.Alert]
+	a := d.alertOf(f.alertKey())
 	now := d.Snapshot.Started
 	// A longer time in which evenkeel was not running counts only if the failure is still there.
 	wasRunning := !isFirstPoll || now.Sub(f.last().End) <= maxRestart
@@ -163,10 +163,10 @@ func (f *failure) hasHeldEnough(d *Detection, a alert.Alert) bool {
 }
 
 // withEarlierOccurrences returns the alerts of the failures that have returned, and so may become recurring.
-func (fs *failures) withEarlierOccurrences(table alert.Table) map[AlertKey]bool {
+func (fs *failures) withEarlierOccurrences(d *Detection) map[AlertKey]bool {
 	all := map[AlertKey]bool{}
 	for _, f := range fs.all {
-		if f.IsPresent && len(f.Occurrences) > 1 && alert.MayRecur(table[f.Alert]) {
+		if f.IsPresent && len(f.Occurrences) > 1 && alert.MayRecur(d.alertOf(f.alertKey())) {
 			all[f.alertKey()] = true
 		}
 	}

@@ -88,7 +88,7 @@ func (t *Tracker) decide(d *Detection, present []*Finding) []cluster.Problem {
 		return t.current[c.problem.Key] == nil && !c.IsRecurring && t.firing[c.By] == nil
 	})
 	recurring := r.addRecurringCases(d)
-	r.mayAddUp = t.failures.withEarlierOccurrences(d.Alerts)
+	r.mayAddUp = t.failures.withEarlierOccurrences(d)
 	for _, c := range r.cases {
 		r.setDelay(c)
 	}
@@ -155,7 +155,7 @@ func earlyProblems(d *Detection) []*Finding {
 		p.Since = d.Snapshot.Finished
 		cluster.SetAdvice(&p.Problem, p.Advice)
 		cluster.AddBackup(d.Snapshot, &p.Problem)
-		p.setConditions(d.Alerts, nil, d.Snapshot.Finished)
+		p.setConditions(d, nil)
 	}
 	return d.Early
 }
@@ -185,7 +185,7 @@ func (r *round) setDelay(c *alertCase) {
 		c.own.Fires = r.now
 	}
 	if r.now.Before(c.NotBefore) && c.own.Fires.Before(c.NotBefore) {
-		c.own = startingAt(c.own, c.NotBefore.Add(-r.table[c.Alert].After), r.table)
+		c.own = r.d.startingAt(c.own, c.NotBefore.Add(-r.d.alertOf(c.alertKey()).After))
 	}
 }
 

@@ -118,7 +118,7 @@ func (t *Tracker) match(d *Detection) (present, fresh, resolved []*Finding) {
 			p.Since = old.Since
 			p.OrEarlier = old.OrEarlier
 		}
-		p.setConditions(d.Alerts, conditions, s.Finished)
+		p.setConditions(d, conditions)
 		p.mayBeOld = old.mayBeOld
 		// Most replicas catch up, and a running evenkeel can wait to see that.
 		waits := !s.IsSinglePoll && p.Tolerated >= cluster.CatchUpPeriod

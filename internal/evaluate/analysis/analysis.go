@@ -326,6 +326,7 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 		OnlyGroups: !a.cfg.Shard.First(),
 		Bootstrap:  a.cfg.Kafka.Brokers,
 		Ignores:    a.ignores,
+		Delay:      a.objectiveDelay,
 		Accepted:   a.cfg.Risks,
 	}
 	a.problems.Restore(saved.Problems, now)
@@ -334,4 +335,17 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.nodes.Restore(saved.Restarts, saved.History, now)
 	a.risks = &risks.Tracker{Table: a.alerts, Accepted: a.cfg.Risks}
 	a.risks.Restore(alertstate.Saved{At: saved.Problems.At, Problems: saved.Risks}, now)
+}
+
+// objectiveDelay returns the delay that the objective of a group or topic gives an alert, or nil.
+func (a *Analysis) objectiveDelay(name, subject string) *time.Duration {
+	switch name {
+	case alert.Lagging.Name:
+		o, _ := a.cfg.Groups.Objective(subject)
+		return o.For
+	case alert.TopicSilent.Name, alert.UnexpectedMessages.Name:
+		return activity.TopicDelay(&a.cfg, subject)
+	default:
+		return nil
+	}
 }

@@ -22,6 +22,8 @@ type Tracker struct {
 	// Ignores reports whether the configuration turns off the problems of a subject, readable or not. It may be nil.
 	Ignores  func(subject cluster.ProblemSubject, name string) bool
 	Accepted config.Risks
+	// Delay returns the delay that the objective of a group or topic gives an alert, or nil. It may be nil.
+	Delay func(name, subject string) *time.Duration
 
 	engine detect.Engine
 }
@@ -35,6 +37,7 @@ func (t *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clus
 	r := t.engine.Update(s, detect.Settings{
 		Kinds:      kinds,
 		Alerts:     t.Table,
+		Delay:      t.Delay,
 		OnlyGroups: t.OnlyGroups,
 		Bootstrap:  t.Bootstrap,
 		Ignores:    t.ignores,

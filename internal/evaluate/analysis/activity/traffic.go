@@ -50,7 +50,7 @@ func FollowTraffic(s, previous *cluster.Snapshot, cfg *config.Cluster, before ma
 		if !isKnown && lacksTopic(previous, t.Name) {
 			traffic = cluster.TopicTraffic{Identity: t.Identity(), Checked: previous.Finished, SilentSince: previous.Finished}
 		}
-		traffic.IsInternal = isInternalTopic(t.Name) || t.Name == cfg.Probe.Topic
+		traffic.IsInternal = isInternalTopic(t.Name, cfg.Probe.Topic)
 		traffic.Severity = ""
 		traffic.MaxSilence = 0
 		traffic.MirrorSource = mirrorSource(metadata, t, traffic.Rate > 0)
@@ -102,8 +102,8 @@ func lacksTopic(s *cluster.Snapshot, name string) bool {
 }
 
 // isInternalTopic recognizes the topics of Kafka and its tools.
-func isInternalTopic(name string) bool {
-	return strings.HasPrefix(name, "_") || frameworks.IsOwnTopic(name)
+func isInternalTopic(name, probeTopic string) bool {
+	return strings.HasPrefix(name, "_") || frameworks.IsOwnTopic(name) || name == probeTopic
 }
 
 // mirrorSource returns the cluster whose heartbeats a topic should receive, or "". The checkpoints show that even if
@@ -116,6 +116,14 @@ func mirrorSource(metadata *cluster.TopicMetadata, t *cluster.Topic, hasGrown bo
 		return source
 	}
 	return ""
+}
+
+// TopicDelay returns the delay that the objective of a topic gives its alert, or nil.
+func TopicDelay(cfg *config.Cluster, topic string) *time.Duration {
+	if i := findObjective(cfg.Topics.Objectives, topic, isInternalTopic(topic, cfg.Probe.Topic)); i >= 0 {
+		return cfg.Topics.Objectives[i].For
+	}
+	return nil
 }
 
 // findObjective returns the index of the first objective that matches, or -1. A pattern for all names, such as .*,

@@ -54,6 +54,8 @@ type Detector struct {
 	// configured is the tracker that applies the alert overrides, so it knows which failures have been reported.
 	configured *alertstate.Tracker
 	accepted   config.Risks
+	// delay is [Settings.Delay], or nil.
+	delay func(name, subject string) *time.Duration
 	// ignores reports whether a problem is turned off.
 	ignores func(cluster.ProblemKey) bool
 	// early contains the problems that are too new to be shown. Their durations add up if they keep coming back.
@@ -88,6 +90,7 @@ func (d *Detector) detection() *alertstate.Detection {
 		Snapshot:  d.Snapshot,
 		Alerts:    d.Alerts,
 		Found:     found,
+		Delay:     d.DelayOf,
 		Early:     d.early,
 		Sees:      func(p *cluster.Problem) bool { return d.kinds.Of(p.Key).sees(d, p) },
 		Observe:   d.observe,
@@ -115,6 +118,16 @@ var exclusions = map[cluster.ProblemSubject]string{cluster.SubjectGroup: "groups
 // Exceeds reports whether a value exceeds the threshold of an alert, if it has one.
 func (d *Detector) Exceeds(a *alert.Alert, value float64) bool {
 	return alert.Exceeds(d.Alerts[a.Name], value)
+}
+
+// DelayOf returns the delay of an alert for a group or topic.
+func (d *Detector) DelayOf(name, subject string) time.Duration {
+	if d.delay != nil {
+		if own := d.delay(name, subject); own != nil {
+			return *own
+		}
+	}
+	return d.Alerts[name].After
 }
 
 // IsOngoing reports whether the last poll had a problem.

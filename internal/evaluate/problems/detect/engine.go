@@ -25,6 +25,8 @@ type Settings struct {
 	Kinds Table
 	// Alerts contains the alerts with their overrides.
 	Alerts alert.Table
+	// Delay returns the delay that the objective of a group or topic gives an alert, or nil. It may be nil.
+	Delay func(name, subject string) *time.Duration
 	// OnlyGroups is true on the shards that export no alerts on the cluster.
 	OnlyGroups bool
 	// Bootstrap contains the addresses in kafka.brokers.
@@ -48,6 +50,7 @@ func (e *Engine) Update(s *cluster.Snapshot, c Settings) alertstate.Result {
 
 	configured := e.newDetector(s, c)
 	configured.Impacts = builtIn.Impacts
+	configured.delay = c.Delay
 	return e.configured.run(configured)
 }
 

@@ -214,7 +214,7 @@ func groupProblem(d *detect.Detector, g *cluster.Group) (p detect.Finding, found
 		p.Severity = cluster.SeverityInfo
 		p.Since = stuckSince(g, s.Finished)
 		p.Text = fmt.Sprintf("Consumer group %s is not committing", name)
-		p.ExpectedAlert = EarlierAlert(expectAlert(d, alert.Lagging, g.BehindAt), expectAlert(d, alert.WillLoseMessages, g.LossIsNearAt))
+		p.ExpectedAlert = EarlierAlert(expectAlert(d, alert.Lagging, g, g.BehindAt), expectAlert(d, alert.WillLoseMessages, g, g.LossIsNearAt))
 	case len(g.UncommittedTopics) > 0:
 		return detect.Finding{Problem: uncommittedProblem(g)}, true
 	default:
@@ -232,12 +232,11 @@ func groupProblem(d *detect.Detector, g *cluster.Group) (p detect.Finding, found
 
 // expectAlert returns the alert whose condition will be met at some time. It is nil if that time is zero, or if the
 // alert is disabled.
-func expectAlert(d *detect.Detector, a *alert.Alert, at time.Time) *cluster.ExpectedAlert {
-	configured := d.Alerts[a.Name]
-	if at.IsZero() || configured.Disabled {
+func expectAlert(d *detect.Detector, a *alert.Alert, g *cluster.Group, at time.Time) *cluster.ExpectedAlert {
+	if at.IsZero() || d.Alerts[a.Name].Disabled {
 		return nil
 	}
-	return &cluster.ExpectedAlert{Name: a.Name, Fires: at.Add(configured.After)}
+	return &cluster.ExpectedAlert{Name: a.Name, Fires: at.Add(d.DelayOf(a.Name, g.Name))}
 }
 
 // isLosing reports whether the group has lost messages recently, or since it has been late.
