@@ -106,7 +106,7 @@ func TestIncidentsAPI(t *testing.T) {
 			t.Errorf("%s: got %v from %+v, want %s", query, got, list.Origin, want)
 		}
 	}
-	for _, query := range strings.Fields("limit=0 limit=501 before=x at=03:00 since=1 broker=-1 broker=4294967297 brokr=1 topic=a&topic=b at=%zz") {
+	for query := range strings.FieldsSeq("limit=0 limit=501 before=x at=03:00 since=1 broker=-1 broker=4294967297 brokr=1 topic=a&topic=b at=%zz") {
 		if res, text := fetch(t, e, "GET", route+"?"+query); res.StatusCode != http.StatusBadRequest {
 			t.Errorf("%s: %d %s", query, res.StatusCode, text)
 		}
