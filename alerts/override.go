@@ -177,7 +177,7 @@ func CheckClusters(cfg *config.Config) error {
 	for i := range cfg.Clusters {
 		overrides := cfg.Clusters[i].Alerts.Overrides
 		for _, name := range slices.Sorted(maps.Keys(overrides)) {
-			if err := checkClusterOverride(name, overrides[name]); err != nil {
+			if err := cmp.Or(checkClusterOverride(name, overrides[name]), checkMerge(cfg.Alerts, name, overrides[name])); err != nil {
 				return fmt.Errorf("clusters[%d].alerts.overrides.%s: %w", i, name, err)
 			}
 		}
@@ -205,6 +205,28 @@ func checkClusterOverride(name string, o config.AlertOverride) error {
 	for _, label := range slices.Sorted(maps.Keys(labels)) {
 		if !isExportable(label, labels[label]) {
 			return fmt.Errorf("the label %s cannot differ by cluster, because it is a template or the rules need its name; %s", label, useGlobal)
+		}
+	}
+	return nil
+}
+
+// checkMerge checks that nothing in the global settings would defeat a cluster's override, or be lost by it.
+func checkMerge(global config.Alerts, name string, o config.AlertOverride) error {
+	if _, hasOwn := global.Overrides[name]; !hasOwn {
+		for _, old := range slices.Sorted(maps.Keys(global.Overrides)) {
+			if Replaced[old] == name {
+				return fmt.Errorf("cannot be merged with alerts.overrides.%s; rename that to %s", old, name)
+			}
+		}
+	}
+	own := merge(o.Labels)
+	if o.Severity != "" {
+		own["severity"] = o.Severity
+	}
+	inRules := customLabels(global, name)
+	for _, label := range slices.Sorted(maps.Keys(own)) {
+		if !isExportable(label, inRules[label]) {
+			return fmt.Errorf("the label %s cannot differ by cluster, because the alerts section makes it a template; remove one of the two", label)
 		}
 	}
 	return nil

@@ -223,7 +223,7 @@ func (v *view) decidedAlerts() (all []Alert) {
 		if series.isFallback() {
 			continue
 		}
-		a := builtInAlerts[state.Name]
+		a := v.exposition.table[state.Name]
 		labels := map[string]string{"owner": v.ownerOf(&a, state.Subject)}
 		for i, name := range alertLabels {
 			labels[name] = metrics.LabelValue(series.labels[i])

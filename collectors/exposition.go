@@ -7,6 +7,8 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/evenkeel/evenkeel/alerts"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
@@ -19,6 +21,8 @@ const autoPartitions = 50_000
 
 // Exposition encodes the snapshots of one cluster. It is not safe for concurrent use.
 type Exposition struct {
+	// table contains the alerts with their overrides.
+	table     alert.Table
 	cfg       config.Cluster
 	enc       *metrics.Encoder
 	log       *slog.Logger
@@ -35,7 +39,10 @@ type Exposition struct {
 
 // NewExposition returns an exposition for the snapshots of a cluster.
 func NewExposition(cfg config.Cluster, enc *metrics.Encoder, log *slog.Logger) *Exposition {
+	// The configuration has been validated.
+	table, _ := alerts.Table(cfg.AlertOverrides)
 	return &Exposition{
+		table:      table,
 		cfg:        cfg,
 		enc:        enc,
 		log:        log,

@@ -258,7 +258,7 @@ func TestStuckPollingIsUnhealthy(t *testing.T) {
 	}
 }
 
-// TestBuiltInAlertsArePending checks an alert whose delay is in its expression.
+// TestBuiltInAlertsArePending checks an alert whose delay is not in its rule.
 func TestBuiltInAlertsArePending(t *testing.T) {
 	e := newExporter(t, `{clusters: [{name: a, zookeeper: {servers: ["127.0.0.1:1"]}}], alerts: {evaluate: true}}`, Options{})
 	start := time.Now()
@@ -270,7 +270,7 @@ func TestBuiltInAlertsArePending(t *testing.T) {
 		s.Cluster = "a"
 		s.Started = start.Add(step.after)
 		s.Finished = s.Started
-		alert := cluster.AlertState{Name: "KafkaBrokerDown", Subject: "1", Severity: "warning", Start: start, Active: true}
+		alert := cluster.AlertState{Name: "KafkaBrokerDown", Subject: "1", Severity: "warning", Start: start, Fires: start.Add(10 * time.Minute), Active: true}
 		s.Problems = []cluster.Problem{{Key: cluster.BrokerKey(1), Alerts: []cluster.AlertState{alert}}}
 		e.watchers[0].Handle(poll.Result{Snapshot: s})
 		e.alerting.Wait()

@@ -5,14 +5,24 @@ import (
 	"runtime/debug"
 	"time"
 
+	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
 	"github.com/evenkeel/evenkeel/internal/report/incidents"
 )
 
 // IncidentsOf returns the record of a watcher's cluster.
 func IncidentsOf(w *Watcher) *incidents.Record { return w.incidents }
+
+func (w *Watcher) configureRecord() {
+	settings := incidents.Settings{PollInterval: w.Config.Poll.Interval, MaxPollAge: MaxAge(w.Config.Poll), Severities: map[string]string{}}
+	for name := range w.table {
+		settings.Severities[name] = alerts.MetricLabels(config.Alerts{Overrides: w.Config.AlertOverrides}, name)["severity"]
+	}
+	w.incidents.Configure(settings)
+}
 
 // record adds a poll to the incidents, and logs the alerts that have fired or resolved. A bug here must not fail the poll.
 func (w *Watcher) record(r poll.Result) {

@@ -173,6 +173,7 @@ func (w *Watcher) save(r poll.Result) {
 	}
 	saved := w.reader.Save(w.analysis.Save(r.Snapshot))
 	eventLog := w.History.Save()
+	isUnsaved := w.incidents.IsUnsaved()
 	// Write the first result soon, in case this process is killed again and again.
 	last := w.current.Load()
 	important := last == nil || len(r.Started)+len(r.Resolved) > 0 ||
@@ -189,7 +190,10 @@ func (w *Watcher) save(r poll.Result) {
 		c.Addresses = w.Config.Addresses()
 		c.Memory = saved
 		c.EventLog = eventLog
-		c.Recorded = r.Snapshot.Finished
+		// After a restart, a time whose incidents were lost must not read as one without any.
+		if !isUnsaved {
+			c.Recorded = r.Snapshot.Finished
+		}
 		c.Rebalance.WasOnlyMember = wasOnlyMember
 	})
 }

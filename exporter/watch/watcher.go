@@ -158,6 +158,7 @@ func (w *Watcher) Start() {
 	ctx, cancel := context.WithCancel(context.Background())
 	w.cancel = cancel
 	w.lastPoll.Store(new(time.Now()))
+	w.configureRecord()
 	go w.run(ctx)
 	if w.Rebalancer != nil {
 		w.stopElections = w.runElections()

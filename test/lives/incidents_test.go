@@ -9,8 +9,9 @@ import (
 
 func TestIncidents(t *testing.T) {
 	for name, c := range map[string]struct {
-		release string
-		steps   string
+		release   string
+		overrides []string
+		steps     string
 		// want has the severity, the title and the outcome of each incident, the newest first.
 		want []string
 	}{
@@ -22,7 +23,7 @@ func TestIncidents(t *testing.T) {
 		},
 		"groups within their objective": {
 			release: "4.4",
-			steps:   "wait 3m; slow down group billing; wait 12m; start group billing; stop group shipping; wait 11m; start group shipping; wait 2m",
+			steps:   "wait 10m; slow down group billing; wait 7m; start group billing; stop group shipping; wait 11m; start group shipping; wait 2m",
 			want: []string{
 				"info: Consumer group shipping is not committing: no alert: within its lag objective",
 				"info: Consumer group billing is falling behind: no alert: within its lag objective",
@@ -37,6 +38,16 @@ func TestIncidents(t *testing.T) {
 				"info: Rolling restart of brokers 0, 1, 2: no alert: each node was back in time",
 				"info: Maintenance of broker 1: no alert: announced maintenance",
 			},
+		},
+		"a clean stop of a broker whose alert is muted": {
+			release: "4.4", overrides: []string{"KafkaBrokerDown: {severity: info}"},
+			steps: "wait 3m; stop broker 1; wait 12m; start broker 1; wait 2m",
+			want:  []string{"info: Broker 1 (kafka1:9092) is down: KafkaBrokerDown fired"},
+		},
+		"a crash that is announced afterwards": {
+			release: "4.4",
+			steps:   "wait 3m; kill broker 1; wait 4m; announce 1 for 1h; wait 10m; start broker 1; wait 2m",
+			want:    []string{"warning: Broker 1 (kafka1:9092) is down: no alert: announced maintenance"},
 		},
 		"a roll of the controllers": {
 			release: "4.4",
@@ -54,7 +65,7 @@ func TestIncidents(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			watchOnCall(t, c.release, nil, c.steps, func(w *onCall) {
+			watchOnCall(t, c.release, c.overrides, c.steps, func(w *onCall) {
 				var got []string
 				for _, in := range w.recorded() {
 					got = append(got, fmt.Sprintf("%s: %s: %s", in.Severity, in.Title, in.Outcome))

@@ -88,7 +88,7 @@ func (p *pass) updateAlerts(findings []*finding) {
 
 // notePending keeps an alert from counting as resolved during a stop of evenkeel, if only its delay has started over.
 func (p *pass) notePending(state cluster.AlertState) {
-	if f := p.firing[alertKey{state.Name, shortenName(state.Subject), state.Severity}]; f != nil && !p.hasPolled {
+	if f := p.firing[new(p.alertOf(state)).key()]; f != nil && !p.hasPolled {
 		f.Inactive = cmp.Or(f.Inactive, p.now)
 	}
 }
@@ -97,8 +97,14 @@ func compareFiring(a, b *firing) int {
 	return cmp.Or(a.Fired.Compare(b.Fired), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Severity, b.Severity))
 }
 
+// alertOf returns an alert that fires now.
+func (p *pass) alertOf(state cluster.AlertState) Alert {
+	severity := cmp.Or(p.settings.Severities[state.Name], state.Severity)
+	return Alert{Name: state.Name, Subject: shortenName(state.Subject), Severity: severity, Fired: p.now}
+}
+
 func (p *pass) keepFiring(cause *finding, state cluster.AlertState) {
-	a := Alert{Name: state.Name, Subject: shortenName(state.Subject), Severity: state.Severity, Fired: p.now}
+	a := p.alertOf(state)
 	f := p.firing[a.key()]
 	// The alert has resolved while evenkeel was not running, and this is another one.
 	if f != nil && !f.Inactive.IsZero() && !p.hasPolled && p.resolves(f) {

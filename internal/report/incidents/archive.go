@@ -44,6 +44,9 @@ func worthOf(in *Incident) worth {
 	switch {
 	case len(in.Alerts) == 0:
 		return hadNoAlert
+	case slices.ContainsFunc(in.Alerts, func(a Alert) bool { return a.Severity == "critical" }):
+		return hadPage
+	// A page may have a severity with another name.
 	case in.Severity == cluster.SeverityCritical.String():
 		return hadPage
 	default:

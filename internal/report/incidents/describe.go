@@ -54,6 +54,8 @@ func (in *live) describe() *Incident {
 
 func (in *live) plannedWork() string {
 	switch {
+	case in.IsAnnounced && in.HasOtherNodes:
+		return "Maintenance or restart"
 	case in.IsAnnounced:
 		return "Maintenance"
 	case len(in.Nodes) > 1:
@@ -84,7 +86,7 @@ func (in *live) firedAlerts() string {
 // decision says which alert has reported a problem, or why none has.
 func (in *live) decision(p *Problem) string {
 	hasEnded := !p.End.IsZero()
-	hasFired := slices.ContainsFunc(in.Alerts, func(a Alert) bool { return a.Name == p.Alert })
+	hasFired := p.HasFired || slices.ContainsFunc(in.Alerts, func(a Alert) bool { return a.Name == p.Alert })
 	switch p.Rule {
 	case cluster.RuleFiring:
 		return "reported by " + p.Alert

@@ -45,6 +45,7 @@ func (r *Record) Encode() func(io.Writer) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.saveAt = time.Time{}
+	r.isUnsaved = false
 	first, err := r.encodeHead()
 	lines := [][]byte{first}
 	for i := range r.archive.all {
@@ -67,7 +68,15 @@ func (r *Record) Encode() func(io.Writer) error {
 func (r *Record) RetrySaving(now time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.isUnsaved = true
 	r.saveBy(now.Add(saveTimeline))
+}
+
+// IsUnsaved reports whether the last attempt to save the record has failed.
+func (r *Record) IsUnsaved() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.isUnsaved
 }
 
 var errTooMuch = errors.New("too many problems are going on at once")

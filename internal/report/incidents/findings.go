@@ -12,6 +12,9 @@ import (
 // minGroupTrouble is how long a group within its objective must be stopped or falling behind to get a record.
 const minGroupTrouble = 5 * time.Minute
 
+// statusPolls is for at least how many polls a group has been in trouble before its status shows that.
+const statusPolls = 8
+
 var builtIn = alert.Defaults()
 
 // findingKey identifies a finding from poll to poll.
@@ -81,6 +84,9 @@ func (p *pass) find() (all []*finding) {
 		case f.Key == cluster.KeyReplicasLag:
 			f.onlyJoins = true
 			all = append(all, f)
+		case f.scope == ScopeCluster && slices.ContainsFunc(f.alerts, func(a cluster.AlertState) bool { return a.Severity == "info" }):
+			// Only an override has made it information.
+			all = append(all, f)
 		case f.Key.Kind == cluster.KindGroup:
 			groups[f.Key.Subject] = f
 		}
@@ -147,10 +153,11 @@ func (p *pass) addGroups(all []*finding, notes map[string]*finding) []*finding {
 		since, wasTroubled := p.troubledSince[g.Name]
 		isMember := p.members[key] != nil
 		if !wasTroubled {
-			since = p.now
+			since = p.now.Add(-statusPolls * p.settings.PollInterval)
 		}
 		// A group keeps its record until it has caught up, but does not get one for that.
-		if isFound[key] || !isMember && !isInTrouble(g) {
+		isRecovering := isMember && (g.Verdict.Status == cluster.StatusCatchingUp || g.Verdict.Status == cluster.StatusUnknown)
+		if isFound[key] || !isRecovering && !isInTrouble(g) {
 			continue
 		}
 		f := groupFinding(g, notes[g.Name], since, p.now)
@@ -189,7 +196,8 @@ func groupFinding(g *cluster.Group, note *finding, since, now time.Time) *findin
 			Decision: cluster.Decision{Rule: cluster.RuleExpected, Alert: alert.Lagging.Name},
 		}, now)
 	}
-	if since.Before(f.start) {
+	// A note says when the group last committed, unless that was before evenkeel first saw it.
+	if f.OrEarlier && since.Before(f.start) {
 		f.start = since
 	}
 	f.group = g
@@ -202,7 +210,11 @@ func (p *pass) isPlanned(f *finding) bool {
 		return false
 	}
 	if f.Decision.Rule == cluster.RuleMaintenance {
-		return true
+		// An announcement does not explain what had failed before. Leaders are often uneven already.
+		return f.Key == cluster.KeyImbalance || !slices.ContainsFunc(p.s.Maintenance, func(a cluster.Announcement) bool {
+			isOwn := slices.ContainsFunc(f.Brokers, func(id int32) bool { return cluster.NodeName(id) == a.Node })
+			return isOwn && a.Since.Sub(f.start) > cluster.ShutdownPeriod
+		})
 	}
 	if !alert.AccompaniesRestarts(builtIn[f.Alert]) {
 		return false

@@ -58,7 +58,8 @@ func (p *pass) belongsTo(f *finding, in *live, isCrowd bool) bool {
 		return false
 	}
 	if f.scope != ScopeCluster {
-		if in.hasSubject(f) && (hasEnded || p.now.Sub(in.Changed) <= maxPause) {
+		isRecent := p.now.Sub(in.Changed) <= maxPause && in.mayGrow(f.start)
+		if in.hasSubject(f) && (hasEnded || isRecent) {
 			return true
 		}
 		isCrowd = isCrowd || len(in.Problems) >= minCrowd
@@ -77,7 +78,7 @@ func (p *pass) belongsTo(f *finding, in *live, isCrowd bool) bool {
 	if in.IsPlanned {
 		return in.IsAnnounced == (f.Decision.Rule == cluster.RuleMaintenance)
 	}
-	return in.hasSubject(f) || p.now.Sub(in.End) <= maxBreak
+	return in.hasSubject(f) || p.now.Sub(in.End) <= maxBreak && in.mayGrow(f.start)
 }
 
 // hasSubject reports whether an incident has had the problem of a finding before.
@@ -96,6 +97,9 @@ func (p *pass) open(f *finding) *live {
 	in.Start = f.start
 	in.OrEarlier = f.OrEarlier && f.key.Later == ""
 	in.IsPlanned = true
+	if slices.ContainsFunc(p.live, func(other *live) bool { return other.Scope == ScopeCluster && other.End.IsZero() }) {
+		in.Baseline = p.counts
+	}
 	first := f.start.UTC().Format("20060102-150405")
 	in.ID = first
 	for n := 2; p.hasID(in.ID); n++ {

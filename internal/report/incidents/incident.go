@@ -83,13 +83,14 @@ type Names struct {
 	More int `json:"more,omitempty"`
 }
 
-// Peaks are the highest values during an incident. Each is omitted if it was zero or unknown.
+// Peaks are the highest values during an incident. Each is omitted if it was zero or unknown. Partitions that an
+// older incident had made unhealthy do not count.
 type Peaks struct {
-	// OfflinePartitions counts the partitions without a leader in the whole cluster.
+	// OfflinePartitions counts the partitions without a leader.
 	OfflinePartitions int `json:"offline_partitions,omitempty"`
-	// UnderMinISRPartitions counts the partitions that rejected writes in the whole cluster.
+	// UnderMinISRPartitions counts the partitions that rejected writes.
 	UnderMinISRPartitions int `json:"under_min_isr_partitions,omitempty"`
-	// UnderReplicatedPartitions counts the partitions that lacked a replica in the whole cluster.
+	// UnderReplicatedPartitions counts the partitions that lacked a replica.
 	UnderReplicatedPartitions int `json:"under_replicated_partitions,omitempty"`
 	// LagMessages is the highest lag of any of the groups.
 	LagMessages int64 `json:"lag_messages,omitempty"`
@@ -121,6 +122,8 @@ type Problem struct {
 	Rule cluster.AlertRule `json:"rule"`
 	// Alert is the alert that the rule was about.
 	Alert string `json:"alert,omitempty"`
+	// HasFired is true if that alert had fired, maybe in another incident.
+	HasFired bool `json:"has_fired,omitempty"`
 	// Exemption says why a group was exempt from its objective.
 	Exemption string `json:"exemption,omitempty"`
 	// Decision says in words which alert has reported the problem, or why none has.

@@ -24,10 +24,14 @@ type live struct {
 	Changed time.Time `json:"changed"`
 	// Worst contains how bad each of the problems was at its worst, by the text of its key.
 	Worst map[string]gravity `json:"worst,omitempty"`
+	// Baseline counts the partitions that older incidents had made unhealthy.
+	Baseline Peaks `json:"baseline,omitzero"`
 	// Nodes were restarted during the incident, and NodeNames is their name for people.
 	Nodes       []string `json:"nodes,omitempty"`
 	NodeNames   string   `json:"node_names,omitempty"`
 	IsAnnounced bool     `json:"announced,omitempty"`
+	// HasOtherNodes is true if some of the nodes were not in maintenance.
+	HasOtherNodes bool `json:"other_nodes,omitempty"`
 	// HadFault is true if a member has left that no planned work explains.
 	HadFault bool `json:"had_fault,omitempty"`
 }
@@ -46,10 +50,13 @@ type member struct {
 
 	in      *live
 	isFound bool
+	// text is the steady text of the last poll.
+	text      string
+	textSince time.Time
 }
 
 // gravity orders the states of problems. Higher values are worse, and earlier ones count first.
-type gravity [6]int
+type gravity [7]int
 
 // The places in a gravity.
 const (
@@ -59,6 +66,8 @@ const (
 	offlineGravity
 	rejectingGravity
 	sizeGravity
+	// lengthGravity lets the text that has lasted longest count, not one from the poll in which a broker was stopping.
+	lengthGravity
 )
 
 func (p *pass) gravityOf(f *finding) gravity {
@@ -218,7 +227,7 @@ func (p *pass) update(m *member, f *finding) {
 	if f.Observed && !f.onlyJoins {
 		m.IsFault = !p.isPlanned(f)
 	}
-	if m.IsFault && alert.IsHarm(builtIn[f.Alert]) {
+	if m.IsFault && (alert.IsHarm(builtIn[f.Alert]) || p.now.Sub(f.start) > cluster.ShutdownPeriod) {
 		in.HadFault = true
 	}
 	for _, id := range f.Brokers {
@@ -230,7 +239,7 @@ func (p *pass) update(m *member, f *finding) {
 		p.raiseLag(in, f.group)
 	}
 	if known := in.problem(f.key.ProblemKey); known != nil {
-		p.keepWorst(in, known, f)
+		p.keepWorst(m, known, f)
 		p.keepDecision(known, f)
 	}
 	if in.hasEntries(f.key.ProblemKey) {
@@ -251,8 +260,15 @@ func (p *pass) raiseLag(in *live, g *cluster.Group) {
 
 // keepWorst keeps the worst effects of a problem, and its worst cause. These may be from different polls: a broker that was
 // down is only unreachable while it starts, but may have more effects then.
-func (p *pass) keepWorst(in *live, known *Problem, f *finding) {
+func (p *pass) keepWorst(m *member, known *Problem, f *finding) {
+	in := m.in
+	before := *known
+	if text := cluster.WithSteadyTexts(*f.Problem).Text; text != m.text {
+		m.text = text
+		m.textSince = p.now
+	}
 	now := p.gravityOf(f)
+	now[lengthGravity] = int(p.now.Sub(m.textSince).Seconds())
 	worst, isKnown := in.Worst[known.Key.String()]
 	if isKnown && !f.Observed {
 		return
@@ -268,7 +284,6 @@ func (p *pass) keepWorst(in *live, known *Problem, f *finding) {
 	if hasWorseCause || isWorstSoFar {
 		known.Title = shorten(f.Text)
 		known.Reason = shorten(f.Reason)
-		p.change(savePeaks)
 	}
 	if isWorse {
 		worst = now
@@ -277,6 +292,8 @@ func (p *pass) keepWorst(in *live, known *Problem, f *finding) {
 		for _, e := range f.Effects {
 			known.Effects = append(known.Effects, shorten(e.String()))
 		}
+	}
+	if known.Title != before.Title || !slices.Equal(known.Effects, before.Effects) {
 		p.change(savePeaks)
 	}
 	worst[causeGravity] = cause
@@ -303,7 +320,8 @@ func (p *pass) keepDecision(known *Problem, f *finding) {
 		rule = ruleExempt
 		exemption = shorten(f.group.Exemption)
 	}
-	isCoveredByFired := known.Rule == cluster.RuleCovered && p.hasFired(known.Alert)
+	isCoveredByFired := known.Rule == cluster.RuleCovered && (known.HasFired || p.hasFired(known.Alert))
+	known.HasFired = isCoveredByFired || known.Rule == cluster.RuleFiring
 	switch {
 	case known.Rule == cluster.RuleFiring, rule == known.Rule && name == known.Alert:
 		return
@@ -315,6 +333,7 @@ func (p *pass) keepDecision(known *Problem, f *finding) {
 	}
 	known.Rule = rule
 	known.Alert = name
+	known.HasFired = rule == cluster.RuleFiring
 	known.Exemption = exemption
 	p.change(saveTimeline)
 }
@@ -407,29 +426,32 @@ func (p *pass) updateIncidents() {
 			newest = in
 		}
 	}
+	if z := p.s.Summary; cluster.KnowsISRs(p.s) {
+		p.counts = Peaks{OfflinePartitions: z.Offline, UnderMinISRPartitions: z.UnderMinISR, UnderReplicatedPartitions: z.TotalUnderReplicated()}
+	}
 	if newest != nil {
 		p.addEffects(newest)
 	}
 }
 
-// addEffects gives the figures of the whole cluster to the incident that has changed last.
+// addEffects gives the effects on the whole cluster to the incident that has changed last.
 func (p *pass) addEffects(in *live) {
 	in.Groups.addAll(p.waiting)
 	for _, node := range p.restarting {
 		if i, found := slices.BinarySearch(in.Nodes, node); !found {
 			in.Nodes = slices.Insert(in.Nodes, i, node)
 			in.NodeNames = shorten(cluster.NameNodes(p.s, in.Nodes))
+			in.HasOtherNodes = in.HasOtherNodes || !cluster.InMaintenance(p.s, node)
 		}
 		in.IsAnnounced = in.IsAnnounced || cluster.InMaintenance(p.s, node)
 	}
 	if !cluster.KnowsISRs(p.s) {
 		return
 	}
-	z := p.s.Summary
 	before := in.Peaks
-	in.Peaks.OfflinePartitions = max(before.OfflinePartitions, z.Offline)
-	in.Peaks.UnderMinISRPartitions = max(before.UnderMinISRPartitions, z.UnderMinISR)
-	in.Peaks.UnderReplicatedPartitions = max(before.UnderReplicatedPartitions, z.TotalUnderReplicated())
+	in.Peaks.OfflinePartitions = max(before.OfflinePartitions, p.counts.OfflinePartitions-in.Baseline.OfflinePartitions)
+	in.Peaks.UnderMinISRPartitions = max(before.UnderMinISRPartitions, p.counts.UnderMinISRPartitions-in.Baseline.UnderMinISRPartitions)
+	in.Peaks.UnderReplicatedPartitions = max(before.UnderReplicatedPartitions, p.counts.UnderReplicatedPartitions-in.Baseline.UnderReplicatedPartitions)
 	if in.Peaks == before {
 		return
 	}

@@ -28,6 +28,7 @@ const (
 type Record struct {
 	mu sync.Mutex
 	header
+	settings Settings
 	// live contains the incidents that can still change, the oldest first.
 	live    []*live
 	archive archive
@@ -37,12 +38,32 @@ type Record struct {
 	troubledSince map[string]time.Time
 	// recentEvents may lead up to an incident that has not started yet.
 	recentEvents []event
-	// hasPolled is false until this process has recorded a poll.
+	// counts are the partitions of the whole cluster that the last poll found unhealthy.
+	counts Peaks
+	// hasPolled is false until this process has recorded a poll, and again after it has been suspended.
 	hasPolled bool
 	// saveAt is when the record should be saved, or zero if it has not changed.
 	saveAt time.Time
+	// isUnsaved is true if the last attempt to save the record has failed.
+	isUnsaved bool
 	// storageNote says why the record is not being saved.
 	storageNote string
+}
+
+// Settings are what a record needs to know of the configuration. They may be zero.
+type Settings struct {
+	PollInterval time.Duration
+	// MaxPollAge is the longest time between two polls of an evenkeel that is running.
+	MaxPollAge time.Duration
+	// Severities contains the alerts whose severity label is replaced by a configured label.
+	Severities map[string]string
+}
+
+// Configure replaces the settings.
+func (r *Record) Configure(s Settings) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.settings = s
 }
 
 // header is what a record knows about itself.
@@ -116,6 +137,10 @@ func (p *pass) noteStart() {
 	if p.Since.IsZero() {
 		p.Since = p.now
 		p.change(saveNow)
+	}
+	// The process may have been frozen, or the cluster may have left the configuration for a while.
+	if limit := p.settings.MaxPollAge; limit > 0 && p.s.Started.Sub(p.LastPoll) > limit {
+		p.hasPolled = false
 	}
 	if p.hasPolled || p.LastPoll.IsZero() || !p.now.After(p.LastPoll) {
 		return

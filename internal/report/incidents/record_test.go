@@ -431,3 +431,28 @@ func TestAbandon(t *testing.T) {
 	s.want(Filter{}, "Broker 1 is down, at least 4 min: KafkaOfflinePartitions fired")
 	clustertest.Equal(t, "notes", fmt.Sprint(s.List(Filter{}).Notes), "[why]")
 }
+
+func TestFrozenProcessIsAGap(t *testing.T) {
+	s := newScene(t)
+	s.Configure(Settings{MaxPollAge: 3 * time.Minute, Severities: map[string]string{alert.Offline.Name: "page"}})
+	s.polls(5*time.Minute, s.down(1, alert.Offline))
+	s.at += 8 * time.Hour
+	s.polls(time.Minute)
+	s.want(Filter{}, "Broker 1 is down, at least 4 min: KafkaOfflinePartitions fired")
+	clustertest.Equal(t, "downtimes", len(s.List(Filter{}).Downtimes), 1)
+	clustertest.Equal(t, "severity", s.newest().Alerts[0].Severity, "page")
+}
+
+func TestOldFaultAddsNoPeaks(t *testing.T) {
+	s := newScene(t)
+	old := s.down(1, alert.Offline)
+	observe := func(offline int, problems ...cluster.Problem) {
+		snapshot := s.snapshot(problems)
+		snapshot.Summary.Offline = offline
+		s.Observe(snapshot, true)
+		s.at += 2 * time.Hour
+	}
+	observe(5, old)
+	observe(7, old, s.down(2, alert.Offline))
+	clustertest.Equal(t, "offline partitions", s.newest().Peaks.OfflinePartitions, 2)
+}

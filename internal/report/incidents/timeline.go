@@ -32,11 +32,20 @@ func (r *Record) AddEvent(at time.Time, text string, brokers []int32) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	e := event{Entry: Entry{At: at, Kind: EntryEvent, Text: shorten(text)}, brokers: brokers}
-	r.recentEvents = append(r.recentEvents[max(len(r.recentEvents)-keptEntries+1, 0):], e)
-	for _, in := range r.live {
+	isTaken := false
+	for _, in := range slices.Backward(r.live) {
+		// An event belongs to an incident that has ended only if no newer one has it.
+		if isTaken && !in.End.IsZero() {
+			continue
+		}
 		if in.addEvent(e) {
+			isTaken = true
 			r.saveBy(r.LastPoll.Add(saveTimeline))
 		}
+	}
+	// A command may follow one incident, and lead up to the next.
+	if !isTaken || len(brokers) == 0 {
+		r.recentEvents = append(r.recentEvents[max(len(r.recentEvents)-keptEntries+1, 0):], e)
 	}
 }
 
