@@ -24,7 +24,7 @@ var problemLabels = slices.Concat(alertLabels, []string{"fallback_for"})
 
 var diagnosisLabels = slices.Concat(problemLabels, problems.DiagnosisNames, []string{"explanation", "first_step"})
 
-// activeAlerts yields the alerts with their series.
+// activeAlerts yields the alerts with their series, and then the tests.
 func (v *view) activeAlerts(yield func(cluster.AlertState, alertSeries) bool) {
 	// A name that somebody has chosen identifies the cluster.
 	id := ""
@@ -48,6 +48,11 @@ func (v *view) activeAlerts(yield func(cluster.AlertState, alertSeries) bool) {
 			return
 		}
 	}
+	for _, t := range v.AlertTests {
+		if state := t.State(); !yield(state, seriesOf(state, id, "")) {
+			return
+		}
+	}
 }
 
 var builtInAlerts = alert.Defaults()
@@ -65,6 +70,9 @@ func seriesOf(state cluster.AlertState, clusterID, fallback string) alertSeries 
 	if i := slices.Index(problemLabels, builtInAlerts[state.Name].Label); i >= 0 {
 		values[i] = state.Subject
 	}
+	if state.Test != nil {
+		values[slices.Index(problemLabels, "failure")] = state.Test.ID
+	}
 	return alertSeries{values, state.Start}
 }
 
@@ -80,9 +88,12 @@ func fallbackFor(failure cluster.AlertState) cluster.AlertState {
 	return cluster.AlertState{Name: a.Name, Subject: subject, Severity: a.Severity, Start: failure.Fires.Add(-a.After)}
 }
 
+// writeProblems leaves out the tests, because the long rules would merge them with real alerts.
 func writeProblems(v *view, w *metrics.Writer) {
-	for _, series := range v.activeAlerts {
-		w.Int(series.start.Unix(), series.labels...)
+	for state, series := range v.activeAlerts {
+		if state.Test == nil {
+			w.Int(series.start.Unix(), series.labels...)
+		}
 	}
 }
 
@@ -97,18 +108,31 @@ func writeOwners(w *metrics.Writer, owners map[string]string, isExposed func(nam
 	}
 }
 
+// testTextValue is the value of the series with the texts of a test. The lookup for a real alert also matches those of a
+// test on another replica, and takes the series with the highest value.
+const testTextValue = 0
+
 func writeDiagnoses(v *view, w *metrics.Writer) {
 	limit := v.exposition.alertTexts
 	limit.expire(v.Finished)
 	for state, series := range v.activeAlerts {
-		key := alertstate.AlertKey{Name: state.Name, Subject: state.Subject}
-		d := limit.choose(key, forLabels(v.diagnosis(key)), v.Finished)
+		var d exportedDiagnosis
+		if state.Test == nil {
+			key := alertstate.AlertKey{Name: state.Name, Subject: state.Subject}
+			d = limit.choose(key, forLabels(v.diagnosis(key)), v.Finished)
+		} else {
+			d.Diagnosis = forLabels(problems.DiagnoseTest(state.Test, v.Cluster, v.exposition.cfg.ExternalURL))
+			d.confirmed = time.Unix(testTextValue, 0)
+		}
 		w.Int(d.confirmed.Unix(), slices.Concat(series.labels, d.Values(), []string{d.Explanation(), d.FirstStep})...)
 	}
 }
 
 func writeFigures(v *view, w *metrics.Writer) {
 	for state, series := range v.activeAlerts {
+		if state.Test != nil {
+			continue
+		}
 		for _, f := range v.diagnosis(alertstate.AlertKey{Name: state.Name, Subject: state.Subject}).Figures {
 			w.Float(f.Value, slices.Concat(series.labels, []string{f.Name, f.Unit})...)
 		}
@@ -164,7 +188,11 @@ func writeSummaries(v *view, w *metrics.Writer) {
 		if addresses := v.exposition.cfg.Addresses(); v.Cluster == config.DefaultClusterName && len(addresses) > 0 {
 			summary += " (at " + addresses[0] + ")"
 		}
-		w.Int(1, append(labels, summary)...)
+		value := int64(1)
+		if state.Test != nil {
+			value = testTextValue
+		}
+		w.Int(value, append(labels, summary)...)
 	}
 }
 
@@ -186,15 +214,48 @@ func writeFiring(v *view, w *metrics.Writer) {
 			custom = alerts.MetricLabels(cfg, a.Name)
 			w.AddLabels(custom)
 		}
-		severity := cmp.Or(custom["severity"], state.Severity)
-		// Only Prometheus can expand a template.
-		if strings.Contains(severity, "{{") {
-			severity = cmp.Or(a.Severity, "warning")
-		}
-		labels[slices.Index(alertLabels, "severity")] = severity
-		owner := cmp.Or(custom["owner"], v.ownerOf(&a, state.Subject))
-		w.Int(state.Start.Unix(), append(labels, cmp.Or(custom["component"], a.Component), owner)...)
+		w.Int(state.Start.Unix(), v.firingLabels(&a, state, labels, custom)...)
 	}
+}
+
+// firingLabels applies the configured labels to the values of the alertLabels, and appends the component and the owner.
+func (v *view) firingLabels(a *alert.Alert, state cluster.AlertState, labels []string, custom map[string]string) []string {
+	severity := cmp.Or(custom["severity"], state.Severity)
+	// Only Prometheus can expand a template.
+	if strings.Contains(severity, "{{") {
+		severity = cmp.Or(a.Severity, "warning")
+	}
+	labels[slices.Index(alertLabels, "severity")] = severity
+	owner := cmp.Or(custom["owner"], v.ownerOf(a, state.Subject))
+	return append(labels, cmp.Or(custom["component"], a.Component), owner)
+}
+
+// TestLabels returns the labels that the short rules give a test, without those of the target. It returns nil if the
+// snapshot does not have the test.
+func TestLabels(cfg config.Cluster, s *cluster.Snapshot, id string) map[string]string {
+	v := &view{Snapshot: s, exposition: &Exposition{cfg: cfg}}
+	for state, values := range v.firingAlerts {
+		if state.Test == nil || state.Test.ID != id {
+			continue
+		}
+		a := builtInAlerts[state.Name]
+		custom := alerts.MetricLabels(config.Alerts{Labels: cfg.AlertLabels, Overrides: cfg.AlertOverrides}, a.Name)
+		labels := map[string]string{"alertname": a.Name, metrics.ClusterLabel: s.Cluster}
+		maps.Copy(labels, cfg.Labels)
+		maps.Copy(labels, custom)
+		names := slices.Concat(alertLabels, []string{"component", "owner"})
+		for i, value := range v.firingLabels(&a, state, values, custom) {
+			if value != "" {
+				labels[names[i]] = metrics.LabelValue(value)
+			}
+		}
+		// The other rules do not remove this label.
+		if owner := labels["owner"]; owner != "" && a.Label != "consumergroup" && a.Label != "topic" {
+			labels[ownerLabel] = owner
+		}
+		return labels
+	}
+	return nil
 }
 
 func (v *view) ownerOf(a *alert.Alert, subject string) string {

@@ -13,7 +13,7 @@ route:
     # the owners in evenkeel's configuration. Cluster labels, such as env="prod", can be matched too.
     - matchers: [owner="billing"]
       receiver: billing
-      group_by: [kafka_cluster, cluster, kafka_cluster_id, alertname, consumergroup, topic]
+      group_by: [kafka_cluster, cluster, kafka_cluster_id, alertname, consumergroup, topic, failure]
       routes:
         - {matchers: [severity="critical"], receiver: pager, group_wait: 10s, group_interval: 1m, repeat_interval: 4h, continue: true}
         - {receiver: billing}

@@ -35,6 +35,7 @@ func (e *Exporter) commandRoutes() []commandRoute {
 		{http.MethodPost, "pause", e.serveCommand, e.asPause},
 		{http.MethodPost, "resume", e.serveCommand, e.asPause},
 		{http.MethodPost, "exclude", e.serveCommand, e.asPause},
+		{http.MethodPost, "test-alert", e.serveAlertTest, e.asPause},
 		{http.MethodPost, "check", e.reports.Check, e.asAdmin},
 		{http.MethodPost, "restart", e.reports.Restart, e.asAdmin},
 		{http.MethodPost, "state", e.serveState, e.asAdmin},

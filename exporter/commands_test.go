@@ -261,7 +261,7 @@ func TestCommandPermissions(t *testing.T) {
 			switch {
 			case route.method == http.MethodGet:
 				continue
-			case route.name == "pause", route.name == "resume", route.name == "exclude":
+			case route.name == "pause", route.name == "resume", route.name == "exclude", route.name == "test-alert":
 				want = c.pause
 			default:
 				want = c.others

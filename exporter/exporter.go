@@ -158,7 +158,7 @@ func New(cfg *config.Config, opts Options) (*Exporter, error) {
 }
 
 // newWatchers returns the watchers of a configuration. It reuses the old watcher of a cluster
-// whose configuration has not changed, otherwise only its history and journal.
+// whose configuration has not changed, otherwise only its history, tests and journal.
 func (e *Exporter) newWatchers(cfg *config.Config, old []*watch.Watcher) ([]*watch.Watcher, error) {
 	watchers := make([]*watch.Watcher, 0, len(cfg.Clusters))
 	for _, c := range cfg.Clusters {
@@ -178,6 +178,7 @@ func (e *Exporter) newWatchers(cfg *config.Config, old []*watch.Watcher) ([]*wat
 		}
 		if before != nil {
 			w.History = before.History
+			w.Tests = before.Tests
 			if w.Rebalancer != nil && before.Rebalancer != nil {
 				w.Rebalancer.Journal = before.Rebalancer.Journal // a run in progress is added to it
 			}

@@ -44,7 +44,7 @@ func (e *Exporter) asQuestion(next http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-// asPause guards a route that pauses or resumes elections.
+// asPause guards a route that pauses or resumes elections, or sends a test alert.
 func (e *Exporter) asPause(next http.HandlerFunc) http.HandlerFunc {
 	return e.asWrite(e.opts.EnableLifecycle || e.opts.EnableAdminAPI, needsAdminAPI+" or --web.enable-lifecycle", limitBodies(&e.pauseBodies, next))
 }

@@ -23,7 +23,9 @@ var families = collectors.Families()
 
 // serveMetrics writes the encoded metrics of all clusters and evenkeel's own registry.
 func (e *Exporter) serveMetrics(w http.ResponseWriter, r *http.Request) {
-	parts := scrapedParts(e.currentWatchers(), time.Now())
+	watchers := e.currentWatchers()
+	tests := testsInScrape(watchers)
+	parts := scrapedParts(watchers, time.Now())
 	format := expfmt.NewFormat(expfmt.TypeTextPlain)
 	openMetrics := requiresOpenMetrics(r)
 	if openMetrics {
@@ -46,6 +48,10 @@ func (e *Exporter) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	}
 	if err := write(w); err != nil {
 		e.log.Debug("Failed to write metrics", "remote", r.RemoteAddr, "err", err)
+		return
+	}
+	for running, scraped := range tests {
+		running.NoteScrape(scraped, fmt.Sprintf("%.80q from %s", r.UserAgent(), r.RemoteAddr))
 	}
 }
 

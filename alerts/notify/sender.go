@@ -83,6 +83,8 @@ type Sender struct {
 
 	sent, failed atomic.Int64
 	lastErr      atomic.Pointer[error]
+	// accepted contains the alerts that the Alertmanager accepted in the last complete round.
+	accepted atomic.Pointer[[]evaluate.Alert]
 }
 
 // New returns a sender. It sends nothing until Run is called.
@@ -106,6 +108,14 @@ func (s *Sender) Err() error {
 		return *err
 	}
 	return nil
+}
+
+// HasAccepted reports whether the Alertmanager has recently accepted a firing alert with a label.
+func (s *Sender) HasAccepted(label, value string) bool {
+	accepted := s.accepted.Load()
+	return accepted != nil && slices.ContainsFunc(*accepted, func(a evaluate.Alert) bool {
+		return a.ResolvedAt.IsZero() && a.Labels.Get(label) == value
+	})
 }
 
 // Notify makes the sender send the alerts now. It does not block.
@@ -142,6 +152,7 @@ func (s *Sender) Run(ctx context.Context) {
 
 // sendAll sends all firing and resolved alerts.
 func (s *Sender) sendAll(ctx context.Context, now time.Time) error {
+	var accepted []evaluate.Alert
 	for batch := range slices.Chunk(s.opts.Alerts(), maxBatchSize) {
 		err := s.send(ctx, batch, now)
 		if ctx.Err() != nil {
@@ -151,7 +162,11 @@ func (s *Sender) sendAll(ctx context.Context, now time.Time) error {
 		if err != nil && !errors.Is(err, errRejected) {
 			return err
 		}
+		if err == nil {
+			accepted = append(accepted, batch...)
+		}
 	}
+	s.accepted.Store(&accepted)
 	return nil
 }
 

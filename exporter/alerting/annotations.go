@@ -61,22 +61,38 @@ func annotator(s *cluster.Snapshot, externalURL string, custom map[annotationKey
 		key := alertstate.AlertKey{Name: state.Name, Subject: state.Subject}
 		d := diagnoses[key]
 		key.Subject = metrics.LabelValue(key.Subject)
-		texts[key] = map[string]string{
-			"description": fmt.Sprintf("%s\nDo: %s\nSince %s UTC.", d.Explanation(), d.FirstStep, state.Start.UTC().Format(time.DateTime)),
-		}
+		texts[key] = annotationsOf(state, d)
 		if state.Stage != "" && !state.IsStageShared {
 			texts[key]["summary"] = problems.Summary(state, s.Cluster)
 		}
-		for i, text := range d.Values() {
-			texts[key][problems.DiagnosisNames[i]] = text
-		}
+	}
+	tests := map[string]map[string]string{}
+	for _, t := range s.AlertTests {
+		tests[t.ID] = annotationsOf(t.State(), problems.DiagnoseTest(&t, s.Cluster, externalURL))
 	}
 	return func(alert labels.Labels, annotations *labels.Builder) {
 		name := alert.Get(labels.AlertName)
-		for annotation, text := range texts[alertstate.AlertKey{Name: name, Subject: alert.Get(builtIn[name].Label)}] {
+		own, isTest := tests[alert.Get("failure")]
+		if isTest {
+			// Even a custom summary must say that this is a test.
+			annotations.Set("summary", own["problem"])
+		} else {
+			own = texts[alertstate.AlertKey{Name: name, Subject: alert.Get(builtIn[name].Label)}]
+		}
+		for annotation, text := range own {
 			if text != "" && !custom[annotationKey{name, annotation}] {
 				annotations.Set(annotation, strings.ToValidUTF8(text, "?"))
 			}
 		}
 	}
+}
+
+func annotationsOf(state cluster.AlertState, d problems.Diagnosis) map[string]string {
+	texts := map[string]string{
+		"description": fmt.Sprintf("%s\nDo: %s\nSince %s UTC.", d.Explanation(), d.FirstStep, state.Start.UTC().Format(time.DateTime)),
+	}
+	for i, text := range d.Values() {
+		texts[problems.DiagnosisNames[i]] = text
+	}
+	return texts
 }

@@ -252,6 +252,9 @@ func (m *Manager) saveSamples() {
 // alerts are not evaluated. It must not be changed.
 func (m *Manager) Evaluators() map[string]*evaluate.Evaluator { return m.active.Load().evaluators }
 
+// Senders returns the sender for each Alertmanager. The slice must not be changed.
+func (m *Manager) Senders() []*notify.Sender { return m.active.Load().senders }
+
 // SendErr returns why an Alertmanager does not get the alerts, nil if all do.
 func (m *Manager) SendErr() error {
 	for _, s := range m.active.Load().senders {

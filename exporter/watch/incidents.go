@@ -51,9 +51,14 @@ func (w *Watcher) logAlert(n *incidents.Notification) {
 		attrs = append(attrs, "subject", n.Subject)
 	}
 	attrs = append(attrs, "incident", n.Incident)
-	if n.Resolved.IsZero() {
+	switch {
+	case n.Test != "" && n.Resolved.IsZero():
+		w.log.Info("Test alert fired", append(attrs, "test", n.Test, "user", n.By)...)
+	case n.Test != "":
+		w.log.Info("Test alert resolved", append(attrs, "test", n.Test)...)
+	case n.Resolved.IsZero():
 		w.log.Warn("Alert fired", attrs...)
-		return
+	default:
+		w.log.Info("Alert resolved", attrs...)
 	}
-	w.log.Info("Alert resolved", attrs...)
 }

@@ -57,6 +57,7 @@ func (w *Watcher) poll(ctx context.Context, trigger cluster.Trigger) (s *cluster
 		w.readSharedState(ctx, reading.Snapshot)
 	}
 	result := w.analyze(reading)
+	result.Snapshot.AlertTests = w.Tests.update(result.Snapshot)
 	w.Handle(result)
 	return result.Snapshot, result.Settled()
 }

@@ -48,6 +48,7 @@ type Watcher struct {
 	Config     config.Cluster
 	Rebalancer *rebalance.Runner // nil if another shard runs the elections
 	History    *recent.History   // of the last hours
+	Tests      *AlertTests
 	// Requests has the pauses, exclusions and maintenance. It is nil if another shard has them.
 	Requests *commands.Handle
 	// Components returns a new map with the state of the components that all clusters share. It may be nil.
@@ -100,6 +101,7 @@ func New(cfg config.Cluster, file *state.File, encoder *metrics.Encoder, alerts 
 	w := &Watcher{
 		Config:     cfg,
 		History:    recent.Restore(file.Cluster(cfg.Name).EventLog, time.Now()),
+		Tests:      &AlertTests{},
 		reader:     reader,
 		table:      table,
 		exposition: collectors.NewExposition(cfg, encoder, log),
@@ -284,6 +286,8 @@ func (w *Watcher) wait(ctx context.Context, scheduler *pollScheduler) (trigger c
 			change()
 		case request := <-w.pollNow:
 			return cluster.TriggerRun, request, true
+		case <-w.Tests.nextEnd():
+			return cluster.TriggerRun, nil, true
 		case <-time.After(time.Until(due)):
 			return trigger, nil, ctx.Err() == nil
 		}

@@ -63,6 +63,7 @@ type options struct {
 	elect            electFlags
 	command          commandFlags
 	maintenance      maintenanceFlags
+	alertTest        alertTestFlags
 	configCheckFile  string
 	rulesCompat      string
 	rulesShort       bool
@@ -175,6 +176,8 @@ func Run(args []string) int {
 		return runElect(ctx, cfg, &o, log)
 	case "maintenance":
 		return runMaintenance(ctx, cfg, &o.maintenance, log)
+	case "test-alert":
+		return runAlertTest(ctx, cfg, o.alertTest.AlertTestOptions, log)
 	case "accept":
 		return printResult(report.Accept(ctx, cfg, o.command.cluster, currentUser(), log))
 	case "pause", "resume", "exclude":
@@ -251,7 +254,7 @@ func (o *options) newApp() *kingpin.Application {
 		"Without ZooKeeper, share maintenance, pauses and exclusions with other instances through a Kafka group, as mode auto does.",
 	), &o.sharesState)
 	boolVar(serve.Flag("web.enable-lifecycle", "Enable POST /-/reload and, for authenticated users, /-/rebalance/..."), &o.enableLifecycle)
-	boolVar(serve.Flag("web.enable-admin-api", "Let authenticated users run elect, maintenance, accept, pause, resume and exclude with --url."), &o.enableAdminAPI)
+	boolVar(serve.Flag("web.enable-admin-api", "Let authenticated users run elect, maintenance, accept, test-alert, pause, resume and exclude with --url."), &o.enableAdminAPI)
 	adminUsers := serve.Flag(
 		"web.admin-users",
 		"Comma-separated web users, or names in client certificates, who may make changes and reload. Default: all authenticated users.",
@@ -282,6 +285,7 @@ func (o *options) newApp() *kingpin.Application {
 
 	addMaintenance(app, &o.maintenance)
 	o.command.add(app)
+	o.alertTest.add(app)
 	o.remote.add(app)
 
 	configCheck := app.Command("config-check", "Check a configuration file.")

@@ -22,6 +22,7 @@ var examples = map[string][]string{
 	"resume":       {"resume"},
 	"exclude":      {"exclude 1 --for=4h", "exclude 1 --for=0s"},
 	"accept":       {"accept --cluster=prod"},
+	"test-alert":   {"test-alert KafkaOfflinePartitions", "test-alert KafkaConsumerGroupLagging --group=billing --for=10m"},
 	"config-check": {"config-check evenkeel.yml"},
 	"rules":        {"rules --short --output=/etc/prometheus/rules"},
 	"version":      {"version"},

@@ -15,7 +15,7 @@ import (
 )
 
 // clusterCommands are the commands that concern a cluster.
-var clusterCommands = []string{"check", "lag", "history", "elect", "maintenance", "pause", "resume", "exclude", "accept"}
+var clusterCommands = []string{"check", "lag", "history", "elect", "maintenance", "pause", "resume", "exclude", "accept", "test-alert"}
 
 // remoteFlags name the running instances that a command asks.
 type remoteFlags struct {

@@ -186,6 +186,8 @@ type AlertState struct {
 	IsStageShared bool `json:"-"`
 	// Later is nil unless the alert is for a failure that the problem's other alerts do not cover.
 	Later *LaterFailure `json:"-"`
+	// Test is nil for the alert of a problem.
+	Test *AlertTest `json:"-"`
 }
 
 // LaterFailure is what has failed while other alerts were already firing.

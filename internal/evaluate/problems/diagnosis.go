@@ -138,8 +138,14 @@ func Summary(state cluster.AlertState, clusterName string) string {
 		state.Subject = state.StageSubject
 	}
 	// Anybody can name a group, and a line break in the name would add a line to the notification.
-	names := strings.NewReplacer("CLUSTER", clusterName, "SUBJECT", cluster.Printable(state.Subject))
-	return names.Replace(detect.BuiltInAlerts[state.Name].Summary)
+	subject := cluster.Printable(state.Subject)
+	prefix := ""
+	if t := state.Test; t != nil {
+		prefix = "TEST by " + t.By + ": "
+		subject = cmp.Or(subject, t.ID)
+	}
+	names := strings.NewReplacer("CLUSTER", clusterName, "SUBJECT", subject)
+	return prefix + names.Replace(detect.BuiltInAlerts[state.Name].Summary)
 }
 
 // withLaterFirst begins the texts of a problem with a later failure, which may be nil. The problem may include much

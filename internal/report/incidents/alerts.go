@@ -37,14 +37,18 @@ func (a *Alert) key() alertKey { return alertKey{a.Name, a.Subject, a.Severity} 
 
 // Label returns the name of an alert with its subject, such as "KafkaBrokerDown (broker 2)".
 func (a *Alert) Label() string {
+	name := a.Name
+	if a.Test != "" {
+		name = "TEST " + name
+	}
 	if a.Subject == "" {
-		return a.Name
+		return name
 	}
 	label := strings.NewReplacer("consumergroup", "group ", "zk_server", "", "failure", "").Replace(builtIn[a.Name].Label)
 	if label != "" {
 		label = strings.TrimSpace(label) + " "
 	}
-	return a.Name + " (" + label + cluster.Printable(a.Subject) + ")"
+	return name + " (" + label + cluster.Printable(a.Subject) + ")"
 }
 
 // hasFired reports whether any alert with a name is firing.

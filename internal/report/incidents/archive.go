@@ -42,7 +42,7 @@ const (
 
 func worthOf(in *Incident) worth {
 	switch {
-	case len(in.Alerts) == 0:
+	case len(in.Alerts) == 0, in.Scope == scopeTest:
 		return hadNoAlert
 	case slices.ContainsFunc(in.Alerts, func(a Alert) bool { return a.Severity == "critical" }):
 		return hadPage

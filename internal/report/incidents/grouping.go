@@ -100,11 +100,7 @@ func (p *pass) open(f *finding) *live {
 	if slices.ContainsFunc(p.live, func(other *live) bool { return other.Scope == ScopeCluster && other.End.IsZero() }) {
 		in.Baseline = p.counts
 	}
-	first := f.start.UTC().Format("20060102-150405")
-	in.ID = first
-	for n := 2; p.hasID(in.ID); n++ {
-		in.ID = fmt.Sprintf("%s-%d", first, n)
-	}
+	in.ID = p.newID(f.start)
 	p.live = append(p.live, in)
 	for _, e := range p.recentEvents {
 		in.addEvent(e)
@@ -112,6 +108,18 @@ func (p *pass) open(f *finding) *live {
 	return in
 }
 
+func (r *Record) newID(start time.Time) string {
+	first := start.UTC().Format("20060102-150405")
+	id := first
+	for n := 2; r.hasID(id); n++ {
+		id = fmt.Sprintf("%s-%d", first, n)
+	}
+	return id
+}
+
 func (r *Record) hasID(id string) bool {
+	if slices.ContainsFunc(r.Tests, func(t recordedTest) bool { return t.Incident == id }) {
+		return true
+	}
 	return r.archive.find(id) != nil || slices.ContainsFunc(r.live, func(in *live) bool { return in.ID == id })
 }

@@ -39,7 +39,7 @@ type Summary struct {
 	Topics Names `json:"topics,omitzero"`
 	// Owners holds the owners of the groups or topics. An incident with the scope `cluster` or `risk` concerns all owners.
 	Owners []string `json:"owners,omitempty"`
-	// Scope is `cluster`, `groups`, `topics` or `risk`.
+	// Scope is `cluster`, `groups`, `topics`, `risk` or `test`.
 	Scope Scope `json:"scope"`
 	// Peaks holds the effects at their worst.
 	Peaks Peaks `json:"peaks,omitzero"`
@@ -73,6 +73,7 @@ const (
 	ScopeGroups  Scope = "groups"
 	ScopeTopics  Scope = "topics"
 	ScopeRisk    Scope = "risk"
+	scopeTest    Scope = "test"
 )
 
 // Names is a list of groups or topics.
@@ -118,7 +119,7 @@ type Problem struct {
 	EndedAfter time.Time `json:"ended_after,omitzero"`
 	// Returns counts how often the problem came back after it had ended.
 	Returns int `json:"returns,omitempty"`
-	// Rule is the name of the [rule] that decided whether the problem alerts, or `exempt` for a group.
+	// Rule is the name of the [rule] that decided whether the problem alerts, `exempt` for a group, or `test`.
 	Rule cluster.AlertRule `json:"rule"`
 	// Alert is the alert that the rule was about.
 	Alert string `json:"alert,omitempty"`
@@ -143,6 +144,8 @@ type Alert struct {
 	Severity string `json:"severity"`
 	// Owner is the value of the owner label.
 	Owner string `json:"owner,omitempty"`
+	// Test is the value of the failure label if `evenkeel test-alert` has fired the alert.
+	Test string `json:"test,omitempty"`
 	// Fired is the end of the poll in which the alert began to fire.
 	Fired time.Time `json:"fired"`
 	// Resolved is five minutes after its last cause was gone. It is omitted until then.

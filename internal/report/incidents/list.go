@@ -67,6 +67,9 @@ func (r *Record) List(f Filter) List {
 	for _, in := range r.live {
 		candidates = append(candidates, archived{id: in.ID, described: in.describe()})
 	}
+	for i := range r.Tests {
+		candidates = append(candidates, archived{id: r.Tests[i].Incident, described: r.Tests[i].describe()})
+	}
 	r.mu.Unlock()
 
 	// Decoding takes long, so it happens without the lock, which polls need.
@@ -114,6 +117,9 @@ func (r *Record) Find(id string) *Incident {
 	defer r.mu.Unlock()
 	if i := slices.IndexFunc(r.live, func(in *live) bool { return in.ID == id }); i >= 0 {
 		return r.live[i].describe()
+	}
+	if i := slices.IndexFunc(r.Tests, func(t recordedTest) bool { return t.Incident == id }); i >= 0 {
+		return r.Tests[i].describe()
 	}
 	if found := r.archive.find(id); found != nil {
 		return found.decode()
@@ -188,7 +194,7 @@ func (in *Incident) lastActivity() time.Time {
 
 func (f *Filter) matchesSubjects(in *Incident) bool {
 	switch {
-	case f.HasAlerted && len(in.Alerts) == 0, f.Scope != "" && in.Scope != f.Scope:
+	case f.HasAlerted && worthOf(in) == hadNoAlert, f.Scope != "" && in.Scope != f.Scope:
 		return false
 	case f.Problem != "" && !in.hadProblem(f.Problem):
 		return false

@@ -68,10 +68,11 @@ func (r *Record) Configure(s Settings) {
 
 // header is what a record knows about itself.
 type header struct {
-	Since     time.Time `json:"since,omitzero"`
-	LastPoll  time.Time `json:"last_poll,omitzero"`
-	Downtimes []Gap     `json:"downtimes,omitempty"`
-	Notes     []note    `json:"notes,omitempty"`
+	Since     time.Time      `json:"since,omitzero"`
+	LastPoll  time.Time      `json:"last_poll,omitzero"`
+	Downtimes []Gap          `json:"downtimes,omitempty"`
+	Notes     []note         `json:"notes,omitempty"`
+	Tests     []recordedTest `json:"tests,omitempty"`
 }
 
 type note struct {
@@ -83,6 +84,8 @@ type note struct {
 type Notification struct {
 	Alert
 	Incident string
+	// By is who has started a test.
+	By string
 }
 
 // pass adds one poll to a record.
@@ -126,6 +129,7 @@ func (r *Record) Observe(s *cluster.Snapshot, isFirstShard bool) []Notification 
 	p.updateMembers(findings)
 	p.updateAlerts(findings)
 	p.updateIncidents()
+	p.updateTests()
 	p.expire()
 	r.LastPoll = p.now
 	r.hasPolled = true

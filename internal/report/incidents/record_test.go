@@ -456,3 +456,23 @@ func TestOldFaultAddsNoPeaks(t *testing.T) {
 	observe(7, old, s.down(2, alert.Offline))
 	clustertest.Equal(t, "offline partitions", s.newest().Peaks.OfflinePartitions, 2)
 }
+
+func TestAlertTestIsAnIncidentOfItsOwn(t *testing.T) {
+	s := newScene(t)
+	s.polls(time.Minute)
+	during := s.snapshot(nil)
+	during.AlertTests = []cluster.AlertTest{{ID: "test-1", Alert: alert.Offline.Name, Severity: "critical", By: "ann", Start: s.now()}}
+	if sent := s.Observe(during, true); len(sent) != 1 || sent[0].By != "ann" {
+		t.Errorf("sent %v", sent)
+	}
+	s.restart(time.Minute)
+	s.polls(10*time.Minute, s.down(1, alert.Offline))
+	tests := s.List(Filter{Scope: scopeTest}).Incidents
+	if len(tests) != 1 || tests[0].EndedAfter.IsZero() || !tests[0].Alerts[0].Resolved.Equal(tests[0].EndedAfter.Add(5*time.Minute)) {
+		t.Errorf("after a crash: %+v", tests)
+	}
+	s.restart(time.Minute)
+	if alerted := s.List(Filter{HasAlerted: true}).Incidents; len(alerted) != 1 || alerted[0].Scope != ScopeCluster || len(alerted[0].Alerts) != 1 {
+		t.Errorf("have alerted: %+v", alerted)
+	}
+}
