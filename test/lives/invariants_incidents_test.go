@@ -39,10 +39,6 @@ func (l *life) recorded() (all []*incidents.Incident) {
 
 // checkIncidents checks that each alert is in exactly one incident with the right times, and that no other one is.
 func (l *life) checkIncidents(said report) {
-	// The long rules know only whole seconds, so they can fire for a problem that ends just before its alert is due.
-	if l.settings.rulesFolder != "" {
-		return
-	}
 	h := &l.history
 	changed := h.follow(said)
 	for _, sent := range h.sent {

@@ -65,7 +65,7 @@ func (p *Finding) setConditions(d *Detection, before map[AlertKey]cluster.AlertS
 		if old, known := before[keyOf(state)]; known && !old.Start.After(now) {
 			state.Start = old.Start
 		}
-		isPending := now.Before(state.Start.Add(a.After))
+		isPending := now.Before(dueAt(state.Start, a))
 		if earlier := p.EarlierStarts[name]; isPending && !earlier.IsZero() && earlier.Before(state.Start) {
 			state.Start = earlier
 			// The alert fires at once, but not in the past.
@@ -76,7 +76,7 @@ func (p *Finding) setConditions(d *Detection, before map[AlertKey]cluster.AlertS
 		if name == p.Alert && isPending && !p.DelayStart.IsZero() {
 			state.Start = p.DelayStart
 		}
-		state.Fires = state.Start.Add(a.After)
+		state.Fires = dueAt(state.Start, a)
 		p.Alerts = append(p.Alerts, state)
 	}
 	slices.SortStableFunc(p.Alerts, compareAlerts)
@@ -87,6 +87,10 @@ func (p *Finding) setConditions(d *Detection, before map[AlertKey]cluster.AlertS
 	p.Alert = p.Alerts[0].Name
 	p.Severity = problemSeverity(&p.Alerts[0])
 }
+
+// dueAt returns when an alert fires. Like the long rules, it counts in whole seconds. Most delays are a multiple of the
+// poll interval, so a poll that ends a millisecond sooner than the first would otherwise cost a whole interval.
+func dueAt(start time.Time, a alert.Alert) time.Time { return start.Truncate(time.Second).Add(a.After) }
 
 // AlertKey identifies an alert in a cluster.
 type AlertKey struct {
@@ -128,7 +132,7 @@ func compareStages(a, b cluster.AlertState) int {
 // startingAt returns an alert whose delay begins at another time.
 func (d *Detection) startingAt(state cluster.AlertState, start time.Time) cluster.AlertState {
 	state.Start = start
-	state.Fires = start.Add(d.alertOf(keyOf(state)).After)
+	state.Fires = dueAt(start, d.alertOf(keyOf(state)))
 	return state
 }
 

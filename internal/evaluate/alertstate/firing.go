@@ -40,7 +40,7 @@ type firing struct {
 func (r *round) hasResolved(f *firing) bool {
 	own := r.d.alertOf(AlertKey{f.Report.For, f.Subject})
 	// A reload may have disabled the alert or raised its delay, and the clock may have been wrong.
-	if own.Disabled || r.table[f.Name].Disabled || r.now.Before(f.Report.Start.Add(own.After)) || r.now.Before(f.First) {
+	if own.Disabled || r.table[f.Name].Disabled || r.now.Before(dueAt(f.Report.Start, own)) || r.now.Before(f.First) {
 		return true
 	}
 	return !r.isActive(f) && r.now.Sub(f.Last) > stillFiring

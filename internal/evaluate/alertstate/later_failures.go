@@ -51,7 +51,7 @@ func startStandIn(r *round, c *alertCase) outcome {
 	rep.Name = r.standIn.Name
 	rep.Severity = cmp.Or(r.standIn.Severity, c.own.Severity)
 	if r.standIn.After > r.table[c.Alert].After {
-		rep.Fires = rep.Start.Add(r.standIn.After)
+		rep.Fires = dueAt(rep.Start, r.standIn)
 	}
 	rep.Subject = c.Alert + ": " + first.Name
 	for n := 2; r.firing[keyOf(rep.AlertState)] != nil; n++ {
