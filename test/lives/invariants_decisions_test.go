@@ -115,8 +115,9 @@ func (l *life) lastChange() time.Time {
 
 // firedAt returns since when an alert is firing, either for the whole cluster or for a subject.
 func (r report) firedAt(name, subject string) (at time.Time, fires bool) {
-	for _, alert := range []string{name, about(name, subject)} {
-		if a, found := r.firing[alert]; found {
+	for _, a := range r.all {
+		label := defaultAlerts[name].Label
+		if a.Labels.Get("alertname") == name && (label == "" || name == newFailure || a.Labels.Get(label) == subject) {
 			return *a.FiredAt, true
 		}
 	}

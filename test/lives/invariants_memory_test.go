@@ -17,7 +17,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// checkMemory checks that neither the memory of evenkeel nor its state file contains the names of deleted things.
+// checkMemory checks that neither the memory of evenkeel nor its state file contains the names of deleted things. A
+// configured objective keeps its pattern, and finished incidents keep their names for 30 days, in encoded form.
 func (l *life) checkMemory(names []string) {
 	synctest.Wait()
 	file, err := state.Read(l.evenkeel.stateFile(), slog.New(slog.DiscardHandler))
@@ -28,7 +29,7 @@ func (l *life) checkMemory(names []string) {
 		w := &heapWalk{visited: map[visit]bool{}, strings: map[string]string{}}
 		w.walk(reflect.ValueOf(root), "")
 		for _, name := range names {
-			if path, found := w.strings[name]; found {
+			if path, found := w.strings[name]; found && name != l.settings.traffic.topic {
 				l.violate(where+" keeps what was deleted", "%s is in %s", name, path)
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -63,18 +64,20 @@ func (p *pass) hasFired(name string) bool {
 
 // updateAlerts records the alerts that have fired or resolved.
 func (p *pass) updateAlerts(findings []*finding) {
-	var states map[alertstate.AlertKey]cluster.AlertState
+	states := sync.OnceValue(func() map[alertstate.AlertKey]cluster.AlertState {
+		return alertstate.AlertStates(slices.Concat(p.s.Problems, p.s.RiskFindings()))
+	})
+	if !p.hasPolled {
+		for _, state := range states() {
+			p.notePending(state)
+		}
+	}
 	for _, f := range findings {
 		for _, a := range f.alerts {
-			if p.now.Before(a.Fires) {
-				p.notePending(a)
-				continue
+			if !p.now.Before(a.Fires) {
+				// An alert has the highest severity of its problems.
+				p.keepFiring(f, states()[alertstate.AlertKey{Name: a.Name, Subject: a.Subject}])
 			}
-			if states == nil {
-				states = alertstate.AlertStates(slices.Concat(p.s.Problems, p.s.RiskFindings()))
-			}
-			// An alert has the highest severity of its problems.
-			p.keepFiring(f, states[alertstate.AlertKey{Name: a.Name, Subject: a.Subject}])
 		}
 	}
 	var resolved []*firing
@@ -92,7 +95,7 @@ func (p *pass) updateAlerts(findings []*finding) {
 
 // notePending keeps an alert from counting as resolved during a stop of evenkeel, if only its delay has started over.
 func (p *pass) notePending(state cluster.AlertState) {
-	if f := p.firing[new(p.alertOf(state)).key()]; f != nil && !p.hasPolled {
+	if f := p.firing[new(p.alertOf(state)).key()]; f != nil && p.now.Before(state.Fires) {
 		f.Inactive = cmp.Or(f.Inactive, p.now)
 	}
 }
