@@ -82,6 +82,11 @@ func TestPageStays(t *testing.T) {
 			want:   "1 offline, 28 resolved offline",
 		},
 		"not for another fault of the broker": {script: "10m a:offline=1; 10m a:offline=1 b:outdated=1", want: "1 offline, 15 outdated"},
+		"not for a broker that lags after another fault": {
+			table:  bothCritical,
+			script: "10m a:outdated=1; 20m a:outdated=1 b:lag=1",
+			want:   "5 outdated, 25 lag",
+		},
 		"without swallowing the next failure of its subject": {
 			table:  bothCritical,
 			script: "12m a:down=1; 20m b:lag=1; 12m a:down=1,lag=1",
