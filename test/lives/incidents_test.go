@@ -35,8 +35,8 @@ func TestIncidents(t *testing.T) {
 				"restart the brokers in ascending order, 1 at a time, for 90s each; wait 3m; kill broker 1; wait 3m; start broker 1; wait 2m",
 			want: []string{
 				"warning: Broker 1 (kafka1:9092) is down: no alert: it ended before the delay of KafkaBrokerDown had passed",
-				"info: Rolling restart of brokers 0, 1, 2: no alert: each node was back in time",
-				"info: Maintenance of broker 1: no alert: announced maintenance",
+				"planned: Rolling restart of brokers 0, 1, 2: no alert: each node was back in time",
+				"planned: Maintenance of broker 1: no alert: announced maintenance",
 			},
 		},
 		"a clean stop of a broker whose alert is muted": {
@@ -49,10 +49,15 @@ func TestIncidents(t *testing.T) {
 			steps:   "wait 3m; kill broker 1; wait 4m; announce 1 for 1h; wait 10m; start broker 1; wait 2m",
 			want:    []string{"warning: Broker 1 (kafka1:9092) is down: no alert: announced maintenance"},
 		},
+		"one controller may have crashed": {
+			release: "4.4",
+			steps:   "wait 3m; stop voter 1; wait 1m; start voter 1; wait 2m",
+			want:    []string{"info: Restart of controller 3001: no alert: each node was back in time"},
+		},
 		"a roll of the controllers": {
 			release: "4.4",
 			steps:   "wait 3m; roll the voters with 60s of downtime; wait 2m",
-			want:    []string{"info: Rolling restart of controllers 3000, 3001, 3002: no alert: each node was back in time"},
+			want:    []string{"planned: Rolling restart of controllers 3000, 3001, 3002: no alert: each node was back in time"},
 		},
 		"an outage beside an old fault": {
 			release: "2.8",
@@ -68,7 +73,11 @@ func TestIncidents(t *testing.T) {
 			watchOnCall(t, c.release, c.overrides, c.steps, func(w *onCall) {
 				var got []string
 				for _, in := range w.recorded() {
-					got = append(got, fmt.Sprintf("%s: %s: %s", in.Severity, in.Title, in.Outcome))
+					severity := in.Severity
+					if in.IsPlanned {
+						severity = "planned"
+					}
+					got = append(got, fmt.Sprintf("%s: %s: %s", severity, in.Title, in.Outcome))
 				}
 				if !slices.Equal(got, c.want) {
 					t.Errorf("got:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(c.want, "\n"))

@@ -39,6 +39,8 @@ func (in *live) describe() *Incident {
 	case in.IsPlanned && in.NodeNames != "":
 		out.Title = in.plannedWork() + " of " + in.NodeNames
 		out.Severity = cluster.SeverityInfo.String()
+		// A controller or a ZooKeeper server looks the same after a crash, so only a roll shows that it was planned.
+		out.IsPlanned = in.IsAnnounced || len(in.Nodes) > 1 || len(in.Brokers) > 0
 		if worst.Rule == cluster.RulePending && !in.End.IsZero() {
 			out.Outcome = "no alert: each node was back in time"
 		}

@@ -327,6 +327,9 @@ func (p *pass) keepDecision(known *Problem, f *finding) {
 		return
 	case isCoveredByFired && rule != cluster.RuleFiring:
 		return
+	// A broker that was down is unreachable while it starts.
+	case rule == cluster.RulePending && known.Rule == rule && alert.Importance(known.Alert) < alert.Importance(name):
+		return
 	// A problem that is only information at its end was worth recording for another reason.
 	case known.Rule != "" && (rule == cluster.RuleInformation || rule == cluster.RuleExpected && known.Rule != cluster.RuleInformation):
 		return

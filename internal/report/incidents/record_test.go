@@ -142,6 +142,15 @@ func TestDecisionSaysWhyNothingFired(t *testing.T) {
 	}
 }
 
+func TestDecisionNamesTheWorstAlert(t *testing.T) {
+	s := newScene(t)
+	for _, a := range []*alert.Alert{alert.BrokerUnreachable, alert.BrokerDown, alert.BrokerUnreachable} {
+		s.polls(time.Minute, s.down(1, a))
+	}
+	s.polls(time.Minute)
+	s.want(Filter{}, "Broker 1 is down, 3 min: no alert: it ended before the delay of KafkaBrokerDown had passed")
+}
+
 func TestKeepsTheWorst(t *testing.T) {
 	s := newScene(t)
 	p := s.down(1, alert.Offline)
