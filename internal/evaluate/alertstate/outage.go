@@ -89,7 +89,10 @@ func (r *round) closeOutage() {
 		}
 	}
 	quiet := r.now.Sub(r.unreported.LastHarm).Abs()
-	if quiet > maxUnproven || quiet > 0 && r.provesBreak() {
+	if quiet == 0 {
+		return
+	}
+	if quiet > maxUnproven || r.provesBreak() {
 		r.unreported = unreportedOutage{}
 	}
 }

@@ -4,7 +4,7 @@ because evenkeel has the same configuration and applies them. */ -}}
 {{- $isShort := .Values.prometheusRule.short }}
 {{- range $i, $cluster := ternary list .Values.config.clusters (not (empty $isShort)) }}
 {{- $why := "the long rules have the same delay and severity for all clusters, groups and topics; set prometheusRule.short, or remove this key" }}
-{{- if get (default dict $cluster.alerts) "overrides" }}{{ fail (printf "config.clusters[%d].alerts.overrides: %s" $i $why) }}{{ end }}
+{{- if get (default dict (get $cluster "alerts")) "overrides" }}{{ fail (printf "config.clusters[%d].alerts.overrides: %s" $i $why) }}{{ end }}
 {{- range $section := list "groups" "topics" }}
 {{- range $j, $objective := default list (get (default dict (get $cluster $section)) "objectives") }}
 {{- if hasKey $objective "for" }}{{ fail (printf "config.clusters[%d].%s.objectives[%d].for: %s" $i $section $j $why) }}{{ end }}
