@@ -36,7 +36,14 @@ func (r *round) withoutFault(c *alertCase) *failure {
 
 func isCovered(r *round, c *alertCase) bool { return r.coverOf(c).Name != "" }
 
-func useCover(r *round, c *alertCase) outcome { return outcome{cover: r.coverOf(c)} }
+func useCover(r *round, c *alertCase) outcome {
+	cover := r.coverOf(c)
+	// When a quorum returns, evenkeel needs a moment to see the cluster again, and the brokers need one to start.
+	if alert.HidesProblems(r.table[cover.For]) && alert.HidesProblems(r.table[c.Alert]) {
+		r.postpone(c, cover)
+	}
+	return outcome{cover: cover}
+}
 
 // coverOf returns a more important alert for the same problem, or for the larger problem that it is a part of. An alert
 // covers only what had begun before it fired. The result is zero if there is none.
@@ -99,14 +106,18 @@ const maxRecheck = 2 * time.Minute
 
 func isHidden(r *round, c *alertCase) bool { return r.hiderOf(c).Name != "" }
 
-// waitForSight gives a hidden failure time to end with the outage that has hidden it. Otherwise the first poll of a
-// recovery would find its alert overdue.
 func waitForSight(r *round, c *alertCase) outcome {
 	hider := r.hiderOf(c)
+	r.postpone(c, hider)
+	return outcome{alert: hider.Name}
+}
+
+// postpone gives a failure time to end with the outage that a hider has reported. Otherwise the first poll of a recovery
+// would find its alert overdue.
+func (r *round) postpone(c *alertCase, hider report) {
 	if !r.now.Before(hider.Fires) {
 		c.NotBefore = r.now.Add(min(r.d.alertOf(c.alertKey()).After, maxRecheck))
 	}
-	return outcome{alert: hider.Name}
 }
 
 // hiderOf returns an alert that says why a failure cannot be checked, and is as severe and due about as soon as its own.

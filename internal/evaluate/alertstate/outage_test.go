@@ -113,6 +113,10 @@ func TestHiddenFailure(t *testing.T) {
 			script: "30s a:offline=1; 10m blind u:unreachable=0; 30s a:offline=1+2; 10m",
 			want:   "2 unreachable, 15.5 resolved unreachable",
 		},
+		"an unknown status may outlast the lost quorum for a moment": {
+			script: "10m q:quorum=0 u:unknown=0,in=q; 1m u:unknown=0; 10m",
+			want:   "1 quorum, 15 resolved quorum",
+		},
 		"alerts if it remains": {script: "30s a:offline=1; 10m blind u:unreachable=0; 2m a:offline=1", want: "2 unreachable, 11 offline"},
 		"waits two minutes at most": {
 			script: "8m a:down=1; 10m blind u:unreachable=0; 2m a:down=1",
