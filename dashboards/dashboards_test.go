@@ -142,6 +142,17 @@ func TestOnlyCriticalStatesAreRed(t *testing.T) {
 	}
 }
 
+// Colors by name often collide, and before Grafana 11.3 all lines get the same one.
+func TestLinesAreNotColoredByName(t *testing.T) {
+	for file, d := range load(t) {
+		for _, p := range d.Panels {
+			if strings.Contains(fmt.Sprint(p.FieldConfig), "palette-classic-by-name") {
+				t.Errorf("%s: %s colors its lines by name", file, p.Title)
+			}
+		}
+	}
+}
+
 // The columns have the same labels as on the status page.
 func TestLabels(t *testing.T) {
 	want := map[string][]string{"Problems": {":Why", ":Do"}, "Groups": {":Time lag"}}

@@ -37,13 +37,7 @@ const (
 // lagGraph shows the ten highest lines of a metric among those that count. With the operator "and", it shows the others.
 func lagGraph(title, description, unit, metric, operator string) *timeseries.PanelBuilder {
 	lag := peak(metric+"{"+groupAndTopic+"}") + "\n" + operator + " ignoring (reason) " + peak("kafka_consumergroup_lag_ignored")
-	return groupGraph(title, description, unit, "topk(10, max by (consumergroup, topic) ("+lag+ofGroupOwner+"))")
-}
-
-// groupGraph has a line for each group and topic. Its color follows from its name, so it is the same in all graphs.
-func groupGraph(title, description, unit, expr string) *timeseries.PanelBuilder {
-	return graph(title, description, unit, groupTopicName, expr).
-		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdPaletteClassicByName))
+	return graph(title, description, unit, groupTopicName, "topk(10, max by (consumergroup, topic) ("+lag+ofGroupOwner+"))")
 }
 
 // consumedGraph has a separate query for the groups that are behind. Otherwise, a stalled group would drop out of the
@@ -56,7 +50,7 @@ func consumedGraph() *timeseries.PanelBuilder {
 		consumed := slope("kafka_consumergroup_current_offset_sum{" + groupAndTopic + "}")
 		return "max by (consumergroup, topic) (" + consumed + "\n" + operator + wasBehind + ofGroupOwner + ")"
 	}
-	return groupGraph("Messages consumed per second", description, "short", "topk(10, "+rates("unless")+")").
+	return graph("Messages consumed per second", description, "short", groupTopicName, "topk(10, "+rates("unless")+")").
 		WithTarget(overTime(groupTopicName, "bottomk(20, "+rates("and")+")").RefId("B"))
 }
 
