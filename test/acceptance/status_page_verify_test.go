@@ -130,7 +130,7 @@ alerts: {evaluate: true}
 	})
 	l.other.run(chromedp.Navigate(p.url + "/clusters/prod/history"))
 	must(t, c.Broker(0).Start(ctx))
-	l.waitForText("Leadership is imbalanced", "not led by the preferred leader")
+	l.waitForText("Leadership is imbalanced", "instead of the preferred broker")
 	l.other.waitForText(time.Minute, "resolved after ")
 	l.waitForText("healthy", "No problems", "!Leadership is imbalanced")
 

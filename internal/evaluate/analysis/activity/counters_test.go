@@ -340,3 +340,15 @@ func TestSecondDataLoss(t *testing.T) {
 		clustertest.Equal(t, after.String(), strings.Join(both.Topics, " "), want)
 	}
 }
+
+func TestImbalanceNamesNoExcludedBroker(t *testing.T) {
+	led := func(id, preferred, leader int32) cluster.Partition {
+		return clustertest.Part(id, []int32{preferred, leader}, leader, []int32{preferred, leader})
+	}
+	counters := NewCounters()
+	counters.Excluded = func(_ string, broker int32) bool { return broker == 3 }
+	metadata := clustertest.Partitions(led(0, 0, 2), led(1, 0, 1), led(2, 0, 2), led(3, 3, 4))
+	h := historyOf(counters, clustertest.NewSnapshot(0, metadata, clustertest.Brokers("up up up up up")...), Changes{})
+	clustertest.Equal(t, "current leaders", h.CurrentLeaders.String(), "1, 2")
+	clustertest.Equal(t, "preferred leaders", h.PreferredLeaders.String(), "0")
+}

@@ -28,7 +28,7 @@ func (c *Counters) observeImbalance(s *cluster.Snapshot) {
 	} else if h.ImbalanceSince.IsZero() {
 		h.ImbalanceSince = s.Finished
 	}
-	byPartition, byBroker := c.findElectable(s)
+	byPartition, byBroker, leaders := c.findElectable(s)
 	c.electableSince = byPartition
 	h.ElectableSince = map[int32]time.Time{}
 	for broker, starts := range byBroker {
@@ -36,15 +36,19 @@ func (c *Counters) observeImbalance(s *cluster.Snapshot) {
 		if len(starts) > tolerated {
 			slices.SortFunc(starts, time.Time.Compare)
 			h.ElectableSince[broker] = starts[tolerated]
-			h.Imbalanced = len(byPartition)
 		}
 	}
 	h.Electable = slices.Sorted(maps.Keys(h.ElectableSince))
+	if len(h.Electable) > 0 {
+		h.Imbalanced = len(byPartition)
+		h.CurrentLeaders = cluster.BrokerNames(leaders)
+		h.PreferredLeaders = cluster.BrokerNames(slices.Collect(maps.Keys(byBroker)))
+	}
 }
 
-// findElectable returns since when each partition could have been given to its preferred leader. It leaves out excluded
-// partitions, and those without a leader, which are a problem of their own.
-func (c *Counters) findElectable(s *cluster.Snapshot) (byPartition map[cluster.PartitionName]time.Time, byBroker map[int32][]time.Time) {
+// findElectable returns since when each partition could have been given to its preferred leader, and which brokers lead
+// these partitions now. It leaves out excluded partitions, and those without a leader, which are a problem of their own.
+func (c *Counters) findElectable(s *cluster.Snapshot) (byPartition map[cluster.PartitionName]time.Time, byBroker map[int32][]time.Time, leaders []int32) {
 	byPartition = map[cluster.PartitionName]time.Time{}
 	byBroker = map[int32][]time.Time{}
 	registered := s.RegisteredBrokers()
@@ -70,6 +74,7 @@ func (c *Counters) findElectable(s *cluster.Snapshot) (byPartition map[cluster.P
 		}
 		byPartition[name] = since
 		byBroker[preferred] = append(byBroker[preferred], since)
+		leaders = append(leaders, p.Leader)
 	}
-	return byPartition, byBroker
+	return byPartition, byBroker, leaders
 }

@@ -2,6 +2,7 @@ package leaders
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -23,7 +24,8 @@ func checkImbalance(d *detect.Detector) {
 	p := detect.Finding{Count: &imbalanced, Tolerated: d.Alerts[alert.LeadershipImbalanced.Name].After, Problem: cluster.Problem{
 		Text: "Leadership is imbalanced",
 		Effects: []cluster.Effect{{
-			Text: cluster.Partitions(imbalanced, "is", "are") + " not led by the preferred leader, so some brokers are doing more work than others",
+			Text: fmt.Sprintf("%s led by %s instead of the preferred %s", cluster.Partitions(imbalanced, "is", "are"),
+				d.Snapshot.History.CurrentLeaders.Brokers(), d.Snapshot.History.PreferredLeaders.Brokers()),
 		}},
 	}}
 	// After a pause, the problem is older than its alert.

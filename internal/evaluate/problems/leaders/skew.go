@@ -21,7 +21,7 @@ const (
 // maxEmpty is how long a broker may wait for its first replicas, or for its removal.
 const maxEmpty = 24 * time.Hour
 
-// checkSkew adds that replicas are assigned so unevenly that preferred leaders do not spread the load.
+// checkSkew adds that replicas are assigned so unevenly that one broker is the preferred leader of far more partitions.
 func checkSkew(d *detect.Detector) {
 	s := d.Snapshot.Summary
 	if !detect.SeesAssignment(d, nil) {
@@ -36,7 +36,7 @@ func checkSkew(d *detect.Detector) {
 	d.Add(cluster.Problem{
 		Severity: cluster.SeverityInfo,
 		Text:     fmt.Sprintf("Broker %d is the preferred leader of %s of %s partitions", broker, cluster.Count(n), cluster.Count(s.Partitions)),
-		Reason:   "replicas are assigned unevenly, so elections do not balance the load",
+		Reason:   "replicas are assigned unevenly, so elections do not even out the leaders",
 		Advice:   evenOut(d),
 	})
 }
