@@ -1,6 +1,7 @@
 package poll
 
 import (
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -59,6 +60,28 @@ func TestClosedConnectionCountsUntilBrokerResponds(t *testing.T) {
 			time.Sleep(time.Second)
 			f.hang["probe 0 b:9000"] = step.isSilent
 			clustertest.Equal(t, "hangs", cluster.Hangs(p.poll(t).Broker(0).Probe), step.hangs)
+		}
+	})
+}
+
+func TestAddressOfDepartedBrokerIsNotedAfterRestart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		withThirdBroker(f, nil)
+		p := kraftPoller(t, f)
+		p.cfg.Kafka.Brokers = []string{"k:9092", "b:9002"}
+		wantNotices(t, p.poll(t), "bootstrap address")
+
+		f.metadata = metadataOf
+		f.fail["probe 2 b:9002"] = syscall.ECONNREFUSED
+		f.fail["probe -1 b:9002"] = syscall.ECONNREFUSED
+		p.poll(t)
+		s := p.poll(t)
+		wantNotices(t, s, "bootstrap address", "b:9002")
+
+		p = restarted(t, f, p, s)
+		for range 2 {
+			wantNotices(t, p.poll(t), "bootstrap address", "b:9002")
 		}
 	})
 }

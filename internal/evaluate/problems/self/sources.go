@@ -143,11 +143,14 @@ func seesSource(d *detect.Detector, p *cluster.Problem) bool {
 	return len(o.Faults) > 0 && !slices.ContainsFunc(o.Faults, func(f cluster.Fault) bool { return !d.IsKafkasFault(source, f.Err) })
 }
 
-// checkBootstrap adds addresses in the configuration that do not answer, unless a broker is known to have them.
+// checkBootstrap adds addresses in the configuration that do not answer, unless a broker is known to have them. A
+// decommissioned broker does not count, because it has no problem of its own.
 func checkBootstrap(d *detect.Detector) {
 	for _, f := range d.Snapshot.Outcomes[cluster.SourceProbes].Faults {
 		address, isBootstrap := strings.CutPrefix(f.Target, cluster.BootstrapAddress)
-		isKnown := slices.ContainsFunc(d.Snapshot.Brokers, func(b cluster.Broker) bool { return b.Address == address })
+		isKnown := slices.ContainsFunc(d.Snapshot.Brokers, func(b cluster.Broker) bool {
+			return b.Address == address && !d.Snapshot.IsDecommissioned(&b)
+		})
 		if !isBootstrap || isKnown || f.Reason == cluster.ReasonLocal {
 			continue
 		}
