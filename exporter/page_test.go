@@ -284,6 +284,18 @@ func TestPageStartsWithSeverity(t *testing.T) {
 	expect(t, e, "/clusters/a/risks", "a lasting risk", `!class="severity`)
 }
 
+func TestPagesPredictNothingWithoutBrokers(t *testing.T) {
+	for brokers, want := range map[string][]string{
+		"down down up":   {"fails now"},
+		"down down down": {"!fails now", "!temporary states", `!<p class="card"></p>`},
+	} {
+		e := newExporter(t, twoClusters, Options{})
+		e.watchers[0].Handle(poll.Result{Snapshot: clustertest.OnePartition(time.Since(clustertest.T0), brokers)})
+		expect(t, e, "/clusters/a", want...)
+		expect(t, e, "/clusters/a/risks", want...)
+	}
+}
+
 func TestPageOfBroker(t *testing.T) {
 	e := newExporter(t, oneCluster, Options{})
 	w := e.currentWatchers()[0]

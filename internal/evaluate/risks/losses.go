@@ -63,10 +63,11 @@ func (a *assessment) checkBrokerLoss() {
 	}
 	worst := all[0]
 	p := worst.partitions[0]
-	a.Finding.Reason = fmt.Sprintf("%s has replication factor 1", cluster.NameOf(worst.topic, p))
+	reason := fmt.Sprintf("%s has replication factor 1", cluster.NameOf(worst.topic, p))
 	if len(p.Replicas) > 1 {
-		a.Finding.Reason = fmt.Sprintf("%s has %d replicas, and min.insync.replicas=%d", cluster.NameOf(worst.topic, p), len(p.Replicas), worst.topic.MinISR)
+		reason = fmt.Sprintf("%s has %d replicas, and min.insync.replicas=%d", cluster.NameOf(worst.topic, p), len(p.Replicas), worst.topic.MinISR)
 	}
+	a.Finding.Reason = cluster.JoinReasons(a.Finding.Reason, reason)
 	a.suggest(all, (*planner).addReplicas, "more brokers with free disk space are available")
 }
 
@@ -89,7 +90,7 @@ func (a *assessment) checkRackLoss() {
 	}
 	a.reportLosses(racks, all, a.quorumLosses(racks, 2))
 	if len(all) > 0 {
-		a.Finding.Reason = a.describeCrowding(all[0])
+		a.Finding.Reason = cluster.JoinReasons(a.Finding.Reason, a.describeCrowding(all[0]))
 		a.suggest(all, (*planner).spreadReplicas, "brokers with free disk space are available in another rack")
 	}
 	if len(unavoidable) > 0 && !a.isForTopic {
@@ -178,24 +179,30 @@ func (a *assessment) reportLosses(d domains, all exposures, quorumLosses []int) 
 		return
 	}
 	a.Finding = &cluster.Problem{Effects: lossEffects(all)}
-	switch worst, topics := d.worst(all); topics {
-	case 0:
-		a.Finding.Text = fmt.Sprintf("The loss of %s would interrupt the controllers", d.oneOf(quorumLosses))
-	case len(all):
-		a.Finding.Text = fmt.Sprintf("The loss of %s would interrupt %s", d.oneOf(worst), all.subject())
-	default:
-		a.Finding.Text = fmt.Sprintf("The loss of %s would interrupt %s of the %s at risk", d.oneOf(worst), cluster.Count(topics), all.subject())
+	worst, topics := d.worst(all)
+	subject := all.subject()
+	if topics < len(all) {
+		subject = fmt.Sprintf("%s of the %s at risk", cluster.Count(topics), subject)
 		a.Finding.Effects[0].Text = "depending on which " + d.noun + " fails, " + a.Finding.Effects[0].Text
 	}
-	if len(quorumLosses) > 0 {
-		effect := fmt.Sprintf("without %s, the controllers would have no quorum, and new leaders could not be elected", d.oneOf(quorumLosses))
-		a.Finding.Effects = slices.Insert(a.Finding.Effects, 0, cluster.Effect{Text: effect})
-		place := map[string]string{"broker": "node", "rack": "rack"}[d.noun]
-		a.Finding.Advice = advice.Join(
-			advice.Do("add controllers", "Run at least three controllers, each on a different %s. Adding controllers requires a dynamic quorum.", place),
-			advice.DataLoss("empty controller", "Add one controller at a time. If a majority of controllers have empty logs, the cluster's metadata is lost."),
-		)
+	topicLoss := fmt.Sprintf("loss of %s would interrupt %s", d.oneOf(worst), subject)
+	if len(quorumLosses) == 0 {
+		a.Finding.Text = "The " + topicLoss
+		return
 	}
+	// A summary joins the title and the first effect, so both are about the controllers, which are the worse risk.
+	a.Finding.Text = fmt.Sprintf("The loss of %s would interrupt the controllers", d.oneOf(quorumLosses))
+	a.Finding.Reason = "the remaining controllers would not be a majority"
+	effects := []cluster.Effect{{Text: "the controllers would have no quorum, and new leaders could not be elected"}}
+	if len(all) > 0 {
+		effects = append(effects, cluster.Effect{Text: "the " + topicLoss})
+	}
+	a.Finding.Effects = append(effects, a.Finding.Effects...)
+	place := map[string]string{"broker": "node", "rack": "rack"}[d.noun]
+	a.Finding.Advice = advice.Join(
+		advice.Do("add controllers", "Run at least three controllers, each on a different %s. Adding controllers requires a dynamic quorum.", place),
+		advice.DataLoss("empty controller", "Add one controller at a time. If a majority of controllers have empty logs, the cluster's metadata is lost."),
+	)
 }
 
 // worst returns the indexes of the domains whose loss would affect the most topics, and how many.

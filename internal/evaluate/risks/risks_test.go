@@ -37,6 +37,13 @@ func describeRisks(tracker *risks.Tracker, s *cluster.Snapshot) string {
 	return text
 }
 
+func withProbes(s *cluster.Snapshot, status cluster.BrokerStatus) *cluster.Snapshot {
+	for i := range s.Brokers {
+		s.Brokers[i].Probe = cluster.Probe{Status: status}
+	}
+	return s
+}
+
 func TestLosses(t *testing.T) {
 	moving := clustertest.OnBrokers("moving", 2, 1, 2)
 	moving.Partitions[0].Reassigning = true
@@ -88,7 +95,19 @@ func TestLosses(t *testing.T) {
 		"a rack is unknown":    {clustertest.InRacks("ab-", clustertest.OnBrokers("t", 2, 1, 2, 3)), []string{"rack fails now, the effect is unknown", "rack_loss unknown", "!two racks"}},
 		"a broker is down":     {clustertest.WithDown(clustertest.InRacks("abc", clustertest.OnBrokers("t", 2, 1, 2, 3)), 3), []string{"another broker or a rack fails now, 1 topic", "temporary", "!_loss"}},
 		"no plan in an outage": {clustertest.WithDown(clustertest.InRacks("abc", clustertest.OnBrokers("t", 2, 1, 2, 3), clustertest.OnBrokers("u", 1, 1)), 3), []string{"broker_loss", "!kafka-"}},
-		"one controller":       {clustertest.WithVoters(clustertest.InRacks("abc", clustertest.OnBrokers("t", 2, 1, 2, 3)), 2), []string{"broker or a rack fails now, the contr", "loss of broker 2", "!rack_loss"}},
+		"one controller":       {clustertest.WithVoters(clustertest.InRacks("abc", clustertest.OnBrokers("t", 2, 1, 2, 3)), 2), []string{"broker or a rack fails now, the contr", "loss of broker 2", "!the loss of", "!rack_loss"}},
+		"no broker is up":      {clustertest.WithDown(clustertest.WithDown(clustertest.InRacks("ab", clustertest.OnBrokers("t", 1, 1, 2)), 1), 2), []string{"!fails now"}},
+		"one broker is up":     {clustertest.WithDown(clustertest.InRacks("ab", clustertest.OnBrokers("t", 1, 1, 2)), 1), []string{"another broker or a rack fails now"}},
+		"no broker responds":   {withProbes(clustertest.InRacks("ab", clustertest.OnBrokers("t", 1, 1, 2)), cluster.BrokerRefused), []string{"!fails now"}},
+		"logins are rejected":  {withProbes(clustertest.InRacks("ab", clustertest.OnBrokers("t", 1, 1, 2)), cluster.BrokerAuthError), []string{"fails now"}},
+		"a controller and a topic": {
+			clustertest.WithVoters(clustertest.InRacks("---", clustertest.OnBrokers("t", 1, 3)), 1),
+			[]string{`The loss of broker 1 would interrupt the controllers \| .*majority.*replication factor 1 \| \[the controllers .* the loss of broker 3 would interrupt topic t .*offline \(t\)`},
+		},
+		"controllers and a topic in different racks": {
+			clustertest.WithVoters(clustertest.InRacks("aabb-", clustertest.OnBrokers("t", 1, 3, 4)), 1, 2, 3),
+			[]string{`The loss of rack a would interrupt the controllers \| .*majority.*in rack b \| \[the controllers .* the loss of rack b would interrupt topic t`},
+		},
 		"two voters in a rack": {clustertest.WithVoters(clustertest.InRacks("aabc", clustertest.OnBrokers("t", 2, 1, 3, 4)), 1, 2, 3), []string{"broker fails now, all topics", "rack_loss.*rack a"}},
 	} {
 		t.Run(name, func(t *testing.T) { clustertest.WantText(t, describeRisks(newRisks(), c.s), c.want...) })

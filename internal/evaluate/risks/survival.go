@@ -19,6 +19,7 @@ type Survival struct {
 	Rack *Answer `json:"rack,omitempty"`
 
 	isBrokerDown bool
+	isBrokerLeft bool
 }
 
 // Answer is the answer for one kind of loss.
@@ -50,6 +51,7 @@ func Survive(s *cluster.Snapshot) (survival Survival) {
 		byKind[risk.Kind] = risk
 	}
 	survival.isBrokerDown = slices.ContainsFunc(s.Brokers, func(b cluster.Broker) bool { return b.IsDown() && !s.IsDecommissioned(&b) })
+	survival.isBrokerLeft = slices.ContainsFunc(s.Brokers, func(b cluster.Broker) bool { return !b.IsDown() && !b.Probe.LeadsNowhere() })
 	ofBroker := byKind[cluster.RiskBrokerLoss]
 	if brokers := brokerDomains(s); len(brokers.sets) > 1 {
 		survival.Broker = answer(s, brokers, ofBroker)
@@ -179,14 +181,15 @@ type Prediction struct {
 	Answer    *Answer
 }
 
-// Predictions returns a sentence for each answer, or one for both if they are the same.
+// Predictions returns a sentence for each answer, or one for both if they are the same. It returns none if no broker
+// is left that could fail.
 func (s Survival) Predictions() []Prediction {
 	broker := "If a broker"
 	if s.isBrokerDown {
 		broker = "If another broker"
 	}
 	switch {
-	case s.Broker == nil:
+	case s.Broker == nil, !s.isBrokerLeft:
 		return nil
 	case s.Rack == nil:
 		return []Prediction{{broker + " fails now", s.Broker}}
