@@ -30,5 +30,5 @@ then:
   - alerts: [KafkaConsumerGroupLagging]
     expect:
       kafka_consumergroup_status{status="stalled"}: 1
-    says: [a message that keeps failing]
+    says: [a message that keeps failing, restarting its member]
     never_says: [Add consumers]

@@ -19,5 +19,5 @@ then:
   - alerts: [KafkaConsumerGroupLagging]
     expect:
       kafka_consumergroup_status{status="slow"}: 1
-    says: [Add consumers, 'partition 0 and 1 more', waiting for its turn, do not skip any messages, 2 clients on host]
+    says: [Add consumers, 'partitions jobs-0, jobs-3: ', waiting for its turn, do not skip any messages, 2 clients on host]
     never_says: [Usual causes are]

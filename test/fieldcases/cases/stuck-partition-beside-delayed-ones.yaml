@@ -24,4 +24,4 @@ then:
   - alerts: [KafkaConsumerGroupLagging]
     expect:
       kafka_consumergroup_status{status="slow"}: 1
-    says: [a message that keeps failing, 'orders, partition 1: ', either stuck or waiting, client billing on host 192.0.2.1]
+    says: [a message that keeps failing, 'orders, partition 1: ', either stuck or waiting, restarting its member, client billing on host 192.0.2.1]

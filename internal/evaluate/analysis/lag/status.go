@@ -24,17 +24,14 @@ type status struct {
 
 // findings add up the rules that match the partitions of a group.
 type findings struct {
-	// worst is the worst rule that has matched. Where is the first partition that it matches, and others is how many
-	// more there are.
+	// worst is the worst rule that has matched.
 	worst        *rule
 	reason       string
 	steadyReason string
-	where        cluster.PartitionName
-	others       int
+	// matches contains the partitions that worst has matched, unless its status is ok.
+	matches []cluster.PartitionName
 	// stalled contains all partitions with that status.
 	stalled []cluster.PartitionName
-	// awaitingTurn contains the partitions that would be stalled if their member were not busy with another one.
-	awaitingTurn []cluster.PartitionName
 	// oneShort is how many stalled partitions have exactly one unread message.
 	oneShort         int
 	rates            slowRates
@@ -178,21 +175,17 @@ func (f *findings) add(r *rule, p cluster.PartitionName, w *window, g *group) {
 	if r.status == cluster.StatusStalled {
 		f.stalled = append(f.stalled, p)
 	}
-	if r == &ruleAwaitsTurn {
-		f.awaitingTurn = append(f.awaitingTurn, p)
-	}
-	switch {
-	case f.worst == nil || r.rank < f.worst.rank:
+	if f.worst == nil || r.rank < f.worst.rank {
 		f.worst = r
 		f.reason = r.reason(w, g.elapsed)
 		f.steadyReason = f.reason
 		if r.steadyReason != nil {
 			f.steadyReason = r.steadyReason(w, g)
 		}
-		f.where = p
-		f.others = 0
-	case r == f.worst:
-		f.others++
+		f.matches = nil
+	}
+	if r == f.worst && r.status != cluster.StatusOK {
+		f.matches = append(f.matches, p)
 	}
 }
 
@@ -201,19 +194,17 @@ func (f *findings) describe(g *group) (reason, steadyReason string) {
 	if f.worst.status == cluster.StatusOK {
 		return f.reason, ""
 	}
-	where := fmt.Sprintf("%s, partition %d", f.where.Topic, f.where.Partition)
-	if f.others > 0 {
-		where += " and " + cluster.Count(f.others) + " more"
+	partitions := f.matches
+	if f.worst.status == cluster.StatusStalled {
+		partitions = f.stalled
+	}
+	where := fmt.Sprintf("%s, partition %d", partitions[0].Topic, partitions[0].Partition)
+	if len(partitions) > 1 {
+		where = partitionNames(partitions).Of("partition")
 	}
 	owners := ""
-	if f.worst.status == cluster.StatusStalled {
-		owners = f.describeOwners(g, f.stalled)
-		if len(f.stalled) > 1 {
-			where = "partitions " + partitionNames(f.stalled).String()
-		}
-	}
-	if f.worst == &ruleAwaitsTurn {
-		owners = f.describeOwners(g, f.awaitingTurn)
+	if f.worst.status == cluster.StatusStalled || f.worst == &ruleAwaitsTurn {
+		owners = f.describeOwners(g, partitions)
 	}
 	reason = where + ": " + f.reason + owners
 	steadyReason = where + ": " + f.steadyReason + owners

@@ -368,8 +368,13 @@ var (
 	ruleNoLag = newRule(cluster.StatusOK, fixedReason("no lag"))
 
 	ruleInvisible = newRule(cluster.StatusUnknown, func(w *window, _ time.Duration) string {
-		return cluster.Plural(int(w.last().lag()), "unread record may be a transaction marker", "unread records may be transaction markers") +
+		reason := cluster.Plural(int(w.last().lag()), "unread record may be a transaction marker", "unread records may be transaction markers") +
 			" or part of an aborted transaction, which consumers skip"
+		// The members of a share group acknowledge messages instead of committing offsets.
+		if w.last().lag() == 1 && !w.isShared {
+			reason += ", or the application may be committing the offset of the last processed message instead of the next one"
+		}
+		return reason
 	})
 	ruleCaughtUp = newRule(cluster.StatusOK, func(w *window, now time.Duration) string {
 		return "the lag was 0 within the last " + cluster.Duration(w.duration(now))

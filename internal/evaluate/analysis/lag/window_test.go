@@ -117,3 +117,36 @@ func TestWindowEvaluate(t *testing.T) {
 		})
 	}
 }
+
+func TestOneUnreadRecordHasTwoCauses(t *testing.T) {
+	for name, c := range map[string]struct {
+		w    window
+		want string
+	}{
+		"one record":    {window{points: run(fixed(49), fixed(50))}, "last processed message"},
+		"two records":   {window{points: run(fixed(48), fixed(50))}, "!last processed message"},
+		"a share group": {window{points: run(fixed(49), fixed(50)), isShared: true}, "!last processed message"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			clustertest.WantText(t, ruleInvisible.reason(&c.w, 0), "transaction marker", c.want)
+		})
+	}
+}
+
+func TestReasonNamesPartitionsOfWorstRule(t *testing.T) {
+	var f findings
+	g := &group{poll: &poll{}}
+	add := func(r *rule, id int32) string {
+		f.add(r, cluster.PartitionName{Topic: "t", Partition: id}, nil, g)
+		reason, _ := f.describe(g)
+		return reason
+	}
+	clustertest.WantText(t, add(&ruleNoLag, 0), "!partition")
+	clustertest.Equal(t, "partitions kept for a healthy group", len(f.matches), 0)
+	add(&ruleUnreadable, 1)
+	clustertest.WantText(t, add(&ruleBehind, 2), "^t, partition 2: ")
+	add(&ruleUnreadable, 3)
+	clustertest.WantText(t, add(&ruleBehind, 4), "^partitions t-2, t-4: ")
+	add(&ruleBehind, 5)
+	clustertest.WantText(t, add(&ruleBehind, 6), "^partitions t-2, t-4, t-5 and 1 more: ")
+}

@@ -13,6 +13,10 @@ import (
 
 const idAllowBatches advice.ID = "raise objective"
 
+// restartStuckMember is for a client that has stopped fetching a partition, which it does without logging an error.
+const restartStuckMember = "If a partition is stuck without an error or a long batch, restarting its member often frees it. " +
+	"Save a thread dump first, and expect messages since the last commit to be reprocessed. "
+
 var (
 	retireGroup    = advice.Or(advice.Do("retire group", "If the group is no longer used, add it to groups.quiet, or follow the runbook to delete the group and its committed offsets."))
 	allowBatches   = advice.Or(advice.Do(idAllowBatches, "If it is a batch job, increase the group's max_lag in groups.objectives."))
@@ -23,9 +27,11 @@ var (
 		"If the consumers leave the group without exiting, max.poll.interval.ms may be too short.")
 	checkStall = advice.Do("check stall", "Read the consumers' logs. "+
 		"Usual causes are a message that keeps failing, a blocked dependency, a paused consumer and a dead static member. "+
+		restartStuckMember+
 		"If the consumers are working, check for long batches, and for failing or disabled commits.")
 	checkTurn = advice.Do("check turn", "Read the log of the client whose partition has no new commits. "+
 		"If the partition is paused, or is stuck on a message that keeps failing, fix that: more consumers will not help. "+
+		restartStuckMember+
 		"If the client is only busy with its other partitions, do not skip any messages, and continue with the next step.")
 	checkPolling = advice.Do("check polling", "First check whether the consumers take longer than max.poll.interval.ms to process a batch. "+
 		"If so, increase that interval or decrease max.poll.records. If not, look for consumers that are crashing or disconnecting.")
@@ -278,8 +284,12 @@ func causeWithoutMembers(s *cluster.Snapshot, g *cluster.Group, status cluster.G
 func unreadCause(s *cluster.Snapshot, g *cluster.Group) cause {
 	first := g.UnreadTopics[0]
 	reason := fmt.Sprintf("no member has read topic %s since %s", first.Topic, cluster.InUTC(first.Since))
-	if more := len(g.UnreadTopics) - 1; more > 0 {
-		reason += ", and " + cluster.Plural(more, "other topic is not being read either", "other topics are not being read either")
+	var others cluster.Names
+	for _, t := range g.UnreadTopics[1:] {
+		others.Add(t.Topic)
+	}
+	if others.Count > 0 {
+		reason += ", and none is reading " + others.Of("topic") + " either"
 	}
 	action := advice.Do("start topic consumer", "Start the consumer for topic %s.", first.Topic)
 	switch {

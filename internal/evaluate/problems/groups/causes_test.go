@@ -131,3 +131,10 @@ func TestKnownRetryDelayExplainsNoConstantAge(t *testing.T) {
 	g.RetryDelay = time.Hour
 	clustertest.Equal(t, "suggests a delay", objectiveAdvice(&g).Has("fit delay"), false)
 }
+
+func TestUnreadTopicsAreNamed(t *testing.T) {
+	g := &cluster.Group{UnreadTopics: []cluster.UnreadTopic{{Topic: "a"}}}
+	clustertest.WantText(t, unreadCause(&cluster.Snapshot{}, g).reason, "topic a", "!either")
+	g.UnreadTopics = append(g.UnreadTopics, cluster.UnreadTopic{Topic: "b"}, cluster.UnreadTopic{Topic: "c"})
+	clustertest.WantText(t, unreadCause(&cluster.Snapshot{}, g).reason, "topic a", "topics b, c")
+}
