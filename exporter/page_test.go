@@ -492,8 +492,8 @@ func publishPoll(w *watch.Watcher, problems *problems.Tracker, at time.Time, one
 	}
 	s.Summary = cluster.Summarize(metadata, brokers)
 	s.History.Imbalanced = s.Summary.Electable
-	s.History.CurrentLeaders = cluster.BrokerNames([]int32{2})
-	s.History.PreferredLeaders = cluster.BrokerNames([]int32{1})
+	s.History.CurrentLeaders = []int32{2}
+	s.History.PreferredLeaders = []int32{1}
 	var began, ended []cluster.Problem
 	s.Problems, began, ended = problems.Update(s)
 	w.Handle(poll.Result{Snapshot: s, Started: began, Resolved: ended})

@@ -27,8 +27,8 @@ type History struct {
 	// Electable is empty. Partitions that are excluded from elections do not count.
 	Imbalanced int
 	// CurrentLeaders are the brokers that lead the Imbalanced partitions, and PreferredLeaders are those that should.
-	// Both are empty if the last poll could not read the ISRs.
-	CurrentLeaders, PreferredLeaders Names
+	// Both are sorted, and empty if the last poll could not read the ISRs.
+	CurrentLeaders, PreferredLeaders []int32
 	// WorkingLinks contains the lagging links that are replicating other partitions, and when they were seen to.
 	WorkingLinks map[Link]time.Time
 	// IsLeaderBlamed says whether the present lag of a link counts for its leader.

@@ -349,6 +349,6 @@ func TestImbalanceNamesNoExcludedBroker(t *testing.T) {
 	counters.Excluded = func(_ string, broker int32) bool { return broker == 3 }
 	metadata := clustertest.Partitions(led(0, 0, 2), led(1, 0, 1), led(2, 0, 2), led(3, 3, 4))
 	h := historyOf(counters, clustertest.NewSnapshot(0, metadata, clustertest.Brokers("up up up up up")...), Changes{})
-	clustertest.Equal(t, "current leaders", h.CurrentLeaders.String(), "1, 2")
-	clustertest.Equal(t, "preferred leaders", h.PreferredLeaders.String(), "0")
+	clustertest.Equal(t, "current leaders", cluster.BrokerNames(h.CurrentLeaders).String(), "1, 2")
+	clustertest.Equal(t, "preferred leaders", cluster.BrokerNames(h.PreferredLeaders).String(), "0")
 }

@@ -41,16 +41,17 @@ func (c *Counters) observeImbalance(s *cluster.Snapshot) {
 	h.Electable = slices.Sorted(maps.Keys(h.ElectableSince))
 	if len(h.Electable) > 0 {
 		h.Imbalanced = len(byPartition)
-		h.CurrentLeaders = cluster.BrokerNames(leaders)
-		h.PreferredLeaders = cluster.BrokerNames(slices.Collect(maps.Keys(byBroker)))
+		h.CurrentLeaders = slices.Sorted(maps.Keys(leaders))
+		h.PreferredLeaders = slices.Sorted(maps.Keys(byBroker))
 	}
 }
 
 // findElectable returns since when each partition could have been given to its preferred leader, and which brokers lead
 // these partitions now. It leaves out excluded partitions, and those without a leader, which are a problem of their own.
-func (c *Counters) findElectable(s *cluster.Snapshot) (byPartition map[cluster.PartitionName]time.Time, byBroker map[int32][]time.Time, leaders []int32) {
+func (c *Counters) findElectable(s *cluster.Snapshot) (byPartition map[cluster.PartitionName]time.Time, byBroker map[int32][]time.Time, leaders map[int32]bool) {
 	byPartition = map[cluster.PartitionName]time.Time{}
 	byBroker = map[int32][]time.Time{}
+	leaders = map[int32]bool{}
 	registered := s.RegisteredBrokers()
 	metadata, _ := s.Metadata.Get()
 	for t, p := range metadata.Partitions() {
@@ -74,7 +75,7 @@ func (c *Counters) findElectable(s *cluster.Snapshot) (byPartition map[cluster.P
 		}
 		byPartition[name] = since
 		byBroker[preferred] = append(byBroker[preferred], since)
-		leaders = append(leaders, p.Leader)
+		leaders[p.Leader] = true
 	}
 	return byPartition, byBroker, leaders
 }

@@ -25,7 +25,7 @@ func checkImbalance(d *detect.Detector) {
 		Text: "Leadership is imbalanced",
 		Effects: []cluster.Effect{{
 			Text: fmt.Sprintf("%s led by %s instead of the preferred %s", cluster.Partitions(imbalanced, "is", "are"),
-				d.Snapshot.History.CurrentLeaders.Brokers(), d.Snapshot.History.PreferredLeaders.Brokers()),
+				cluster.BrokerNames(d.Snapshot.History.CurrentLeaders).Brokers(), cluster.BrokerNames(d.Snapshot.History.PreferredLeaders).Brokers()),
 		}},
 	}}
 	// After a pause, the problem is older than its alert.
