@@ -87,6 +87,15 @@ func partitionRow() *dashboard.RowBuilder {
 			"short",
 			"{{reason}}",
 			"max by (reason) ("+peak("evenkeel_rebalance_blocked{}")+"\n"+`unless ignoring (reason, mode) evenkeel_rebalance_mode{mode="off"} == 1) > 0`,
+		).NoValue("none, or unknown")).
+		WithPanel(graph("Partitions being reassigned", "The table of problems has the topics and the throttle. Good: falling to 0.", "short",
+			"partitions", "max("+peak("kafka_reassigning_partitions{}")+")")).
+		WithPanel(graph(
+			"Reassignment: data left to copy",
+			"By the broker that is getting the replicas. Sizes are read every two minutes. Good: falling to 0."+runbook("KafkaStalledReassignmentRisk"),
+			"bytes",
+			"broker {{broker}}",
+			"max by (broker) ("+peak("kafka_broker_reassignment_remaining_bytes{}")+")",
 		).NoValue("none, or unknown"))
 }
 

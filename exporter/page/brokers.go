@@ -74,6 +74,8 @@ func (c *current) stateOf(row *brokerRow, b *cluster.Broker) (state, class strin
 		return "up, but " + ailmentOf(b, &own[0]), classOf(&own[0])
 	case status == cluster.BrokerAlive && row.OutOfSync != nil && *row.OutOfSync > 0:
 		return "up, " + api.Plural(*row.OutOfSync, "replica") + " out of sync", classPlain
+	case status == cluster.BrokerAlive && c.Snapshot.Copies[b.ID].Replicas > 0:
+		return "up, " + api.Plural(c.Snapshot.Copies[b.ID].Replicas, "replica") + " being added", classGood
 	case status == cluster.BrokerAlive:
 		return "up", classGood
 	case status == cluster.BrokerUnknown && b.Probe.Answered():
@@ -232,11 +234,15 @@ func broker(c *current, r *http.Request) (any, error) {
 	b := c.Snapshot.Broker(int32(id))
 	impact := c.Snapshot.RestartImpact(b.ID)
 	events := c.brokerEvents(b.ID)
+	cards := c.problemCards(cluster.SubjectBroker, fmt.Sprint(b.ID))
+	if c.Snapshot.Copies[b.ID].Replicas > 0 {
+		cards = append(cards, c.reassignmentCards()...)
+	}
 	return brokerContent{
 		Events:          events[:min(len(events), overviewEvents)],
 		MissingReplicas: shorten(missingReplicas(c.Snapshot, b.ID), maxImpactNames),
 		brokerRow:       c.brokerRow(b),
-		Problems:        c.problemCards(cluster.SubjectBroker, fmt.Sprint(b.ID)),
+		Problems:        cards,
 		FillingDirs:     c.fillingDirs(b),
 		IsUnprobed:      c.Snapshot.ProbeTopic != nil && !slices.Contains(c.Snapshot.ProbedBrokers(), b),
 		MoveProbe:       advice.Advice{Steps: impact.ProbeSteps}.Layout(),

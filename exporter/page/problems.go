@@ -123,3 +123,12 @@ func (c *current) problemCards(subject cluster.ProblemSubject, name string) (car
 	}
 	return cards
 }
+
+// reassignmentCards returns the note on a running reassignment, for the pages of its topics and target brokers.
+func (c *current) reassignmentCards() []problemCard {
+	p := c.Snapshot.Problem(cluster.KeyReassignment)
+	if p == nil {
+		return nil
+	}
+	return []problemCard{c.problemCard(p)}
+}

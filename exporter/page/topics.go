@@ -148,7 +148,7 @@ func newTopicRow(s *cluster.Snapshot, t *cluster.Topic, registered map[int32]boo
 	row.health, affected = cluster.HealthOfTopic(s, t, registered)
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
-		row.Replicas = max(row.Replicas, len(p.Replicas))
+		row.Replicas = max(row.Replicas, countOldReplicas(p))
 		n, ok := cluster.Lag(p.End, p.Start)
 		messages += n
 		known = known && ok
@@ -172,8 +172,20 @@ func newTopicRow(s *cluster.Snapshot, t *cluster.Topic, registered map[int32]boo
 		row.Class = classUnknown
 	case affected > 0 && row.health != cluster.TopicOK && len(t.Partitions) > 1:
 		row.State = api.Plural(affected, "partition") + " " + row.State
+	case row.health == cluster.TopicOK && t.IsBeingMoved():
+		row.State = "ok, being reassigned"
 	}
 	return row
+}
+
+// countOldReplicas returns the replication factor of a partition without the replicas that a reassignment is adding.
+func countOldReplicas(p *cluster.Partition) (n int) {
+	for _, id := range p.Replicas {
+		if !slices.Contains(p.Adding, id) {
+			n++
+		}
+	}
+	return n
 }
 
 var healthStates = map[cluster.TopicHealth]struct{ text, class string }{
@@ -234,8 +246,9 @@ type partitionRow struct {
 }
 
 type replica struct {
-	Broker    int32
-	OutOfSync bool
+	Broker       int32
+	OutOfSync    bool
+	IsBeingAdded bool
 }
 
 // readerRow is a group on the page of a topic that it reads.
@@ -288,6 +301,9 @@ func topic(c *current, r *http.Request) (any, error) {
 	)
 	content.Reads = readersOf(s, t, rows.groups)
 	if stale == nil {
+		if t.IsBeingMoved() {
+			content.Problems = append(content.Problems, c.reassignmentCards()...)
+		}
 		content.Risks, content.AcceptedRisks = c.topicRisks(t)
 	}
 	return content, nil
@@ -327,8 +343,12 @@ func newPartitionRow(s *cluster.Snapshot, t *cluster.Topic, p *cluster.Partition
 		row.Electable = p.Electable()
 	}
 	for _, id := range p.Replicas {
-		inSync := p.InISR(id) || slices.Contains(row.Electable, id)
-		row.Replicas = append(row.Replicas, replica{id, p.State == cluster.StateRecorded && !inSync})
+		isMissing := p.State == cluster.StateRecorded && slices.Contains(p.MissingReplicas(), id)
+		row.Replicas = append(row.Replicas, replica{
+			Broker:       id,
+			OutOfSync:    isMissing && !slices.Contains(row.Electable, id),
+			IsBeingAdded: slices.Contains(p.Adding, id),
+		})
 	}
 	row.Messages = api.Optional(cluster.Lag(p.End, p.Start))
 	row.Rate = api.Optional(p.WriteRate, p.WriteRateKnown)

@@ -27,6 +27,7 @@ const (
 	ClaimOutOfSync      ClaimID = "is running, but has replicas that are out of sync"
 	ClaimCatchingUp     ClaimID = "has replicas that are catching up"
 	ClaimNewReplica     ClaimID = "has a new replica that a partition needs for its minimum ISR"
+	ClaimCopying        ClaimID = "is getting a replica in a reassignment"
 	ClaimFewReplicas    ClaimID = "has far fewer replicas than the others"
 	ClaimLoadingGroups  ClaimID = "is loading its groups"
 	ClaimOutdated       ClaimID = "serves outdated metadata"

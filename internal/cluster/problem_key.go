@@ -37,6 +37,7 @@ var (
 	KeyOffline         = ProblemKey{Kind: "offline"}
 	KeyReplicasLag     = ProblemKey{Kind: "lagging replicas"}
 	KeyMinISR          = ProblemKey{Kind: "min ISR"}
+	KeyReassignment    = ProblemKey{Kind: "reassignment"}
 	KeyImbalance       = ProblemKey{Kind: "imbalance"}
 	KeyLostMetadata    = ProblemKey{Kind: "lost metadata"}
 )

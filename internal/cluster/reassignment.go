@@ -35,6 +35,52 @@ type Reassignment struct {
 	IsIgnored bool `json:"ignored,omitempty"`
 }
 
+// Copies sums up the replicas that reassignments are copying to one broker.
+type Copies struct {
+	Replicas int
+	// IsMeasured is true if Bytes and BytesLeft are known.
+	IsMeasured bool
+	// Bytes is the size of the leaders' logs.
+	Bytes     int64
+	BytesLeft int64
+	// Throttle is what limits the copies.
+	Throttle CopyThrottle
+	// End is when the copies should be complete, or zero if that is unknown.
+	End time.Time
+}
+
+// CopyThrottle sums up the throttles of some replicas that are being copied.
+type CopyThrottle struct {
+	IsUnknown    bool
+	HasThrottled bool
+	HasFree      bool
+	// Rate is the lowest limit in bytes per second, or 0 if the brokers hide it.
+	Rate int64
+}
+
+// Add adds the throttles of other replicas.
+func (t *CopyThrottle) Add(other CopyThrottle) {
+	t.IsUnknown = t.IsUnknown || other.IsUnknown
+	t.HasThrottled = t.HasThrottled || other.HasThrottled
+	t.HasFree = t.HasFree || other.HasFree
+	if t.Rate == 0 || other.Rate > 0 && other.Rate < t.Rate {
+		t.Rate = other.Rate
+	}
+}
+
+// KnowsReassignments reports whether a poll has found out which replicas are being copied.
+func KnowsReassignments(s *Snapshot) bool { return KnowsISRs(s) && s.Summary.ReassignmentsKnown }
+
+// NewReplicas returns the replicas that a reassignment is adding to a partition, and that are not in sync yet.
+func NewReplicas(p *Partition) (ids []int32) {
+	for _, id := range p.Adding {
+		if p.State == StateRecorded && !p.InISR(id) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
 // Move is one partition in the JSON file for kafka-reassign-partitions.sh.
 type Move struct {
 	PartitionName

@@ -56,6 +56,8 @@ type Topic struct {
 	UncleanElection *bool
 	// ThrottleLists has the sides with throttled replicas.
 	ThrottleLists map[ThrottleSide]*ThrottleList
+	// KnowsThrottleOfMove is true if ThrottleLists were read after the topic's reassignment had begun.
+	KnowsThrottleOfMove bool
 	// Partitions is sorted by ID.
 	Partitions []Partition
 }

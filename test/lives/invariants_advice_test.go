@@ -149,7 +149,7 @@ var firstSteps = map[advice.ID]firstStep{
 	"wait for replicas":       finds(hasRejoined),
 	"await catch-up":          finds(cluster.ClaimCatchingUp),
 	"await throttled copy":    finds(cluster.ClaimThrottled),
-	"await reassignment":      finds(isCopyingAMove),
+	"await reassignment":      finds(cluster.ClaimCopying),
 }
 
 // checkFirstStep checks that the first step for a broker problem would have found its fault since the poll before.

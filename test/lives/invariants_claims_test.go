@@ -28,6 +28,7 @@ var evidenceAges = map[cluster.ClaimID]time.Duration{
 	cluster.ClaimCatchingUp:    settingsAge,
 	cluster.ClaimThrottled:     time.Minute,
 	cluster.ClaimNewReplica:    0,
+	cluster.ClaimCopying:       0,
 
 	// Simulated replicas only react to the end of a fault when the cluster advances.
 	cluster.ClaimStuck: time.Minute,

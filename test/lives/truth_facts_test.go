@@ -20,18 +20,17 @@ type fact struct {
 
 // These facts are no claims, but a person who follows the advice may look for them.
 const (
-	isStopped      cluster.ClaimID = "has no process"
-	isSafeToStart  cluster.ClaimID = "can start without winning an unclean election"
-	isHung         cluster.ClaimID = "is hung, or its host is unreachable"
-	lacksListener  cluster.ClaimID = "does not accept connections on its own host"
-	limitsClients  cluster.ClaimID = "limits new connections"
-	lacksQuorum    cluster.ClaimID = "cannot reach a quorum"
-	hasLastCopy    cluster.ClaimID = "has all messages of an offline partition"
-	cannotFetch    cluster.ClaimID = "is too slow to follow a leader, or cannot reach it"
-	refusesToLead  cluster.ClaimID = "does not serve a partition that it leads"
-	isCopyingAMove cluster.ClaimID = "is getting a replica in a reassignment"
-	hasRejoined    cluster.ClaimID = "has registered recently"
-	lostFollowers  cluster.ClaimID = "has followers that are only out of sync with it"
+	isStopped     cluster.ClaimID = "has no process"
+	isSafeToStart cluster.ClaimID = "can start without winning an unclean election"
+	isHung        cluster.ClaimID = "is hung, or its host is unreachable"
+	lacksListener cluster.ClaimID = "does not accept connections on its own host"
+	limitsClients cluster.ClaimID = "limits new connections"
+	lacksQuorum   cluster.ClaimID = "cannot reach a quorum"
+	hasLastCopy   cluster.ClaimID = "has all messages of an offline partition"
+	cannotFetch   cluster.ClaimID = "is too slow to follow a leader, or cannot reach it"
+	refusesToLead cluster.ClaimID = "does not serve a partition that it leads"
+	hasRejoined   cluster.ClaimID = "has registered recently"
+	lostFollowers cluster.ClaimID = "has followers that are only out of sync with it"
 )
 
 // bootstrapAddress is the subject of a fact about the address in kafka.brokers.
@@ -198,7 +197,7 @@ func (t *truth) noteReplica(p *partition, b *broker) {
 func (t *truth) noteFollower(p *partition, b *broker) {
 	f := t.facts
 	isNew := slices.Contains(p.Adding, b.ID)
-	f.noteBroker(isNew, isCopyingAMove, b)
+	f.noteBroker(isNew, cluster.ClaimCopying, b)
 	isNeeded := len(p.ISR) < p.Topic.MinISR || t.hasUnreadConfigs()
 	f.noteBroker(isNew && isNeeded, cluster.ClaimNewReplica, b)
 	if !b.IsRegistered {
@@ -207,7 +206,7 @@ func (t *truth) noteFollower(p *partition, b *broker) {
 	isThrottled := p.Topic.IsThrottled && b.HasThrottleRate
 	isHindered := b.Lags || t.IsCut(p, b) || t.IsOutdated(b) || !b.Serves() || !t.HasLeader(p)
 	isStuck := isHindered || isThrottled || b.DiskOf(p).HasFailed || !t.HasController()
-	f.noteBroker(true, cluster.ClaimOutOfSync, b)
+	f.noteBroker(!isNew || !t.showsReassignments(), cluster.ClaimOutOfSync, b)
 	f.noteBroker(isThrottled || t.hasUnreadConfigs(), cluster.ClaimThrottled, b)
 	// Only the broker configs have the rate that tells a throttled follower from one that cannot fetch.
 	isRateHidden := isThrottled && t.ACLs != simulation.AllACLs

@@ -46,6 +46,7 @@ type Analysis struct {
 	traffic       map[string]cluster.TopicTraffic
 	transactions  *activity.Transactions
 	reassignments []cluster.Reassignment
+	copies        activity.CopyTracker
 	risks         *risks.Tracker
 }
 
@@ -129,13 +130,14 @@ func (a *Analysis) Update(r Reading) Result {
 	isrChanges := a.replication.Update(s, replication.Compare(a.baseline, s))
 	a.lag.Observe(s, r.TimestampOffsets)
 	a.lag.AddUnavailable(s, &a.cfg)
+	a.reassignments = activity.FollowReassignments(s, r.Reassignments, r.ReassignZnode, a.reassignments)
+	s.Reassignments = a.reassignments
+	s.Copies = a.copies.Update(s, r.LogDirsRead)
 	s.Problems, result.Started, result.Resolved = a.problems.Update(s)
 	if r.Outlook != nil {
 		leaders.ExplainImbalance(s, result.Started, r.Outlook)
 	}
 
-	a.reassignments = activity.FollowReassignments(s, r.Reassignments, r.ReassignZnode, a.reassignments)
-	s.Reassignments = a.reassignments
 	s.Transactions = a.transactions.Observe(s, r.Transactions)
 	s.Risks, result.FoundRisks, result.EndedRisks = a.risks.Update(s)
 	s.Owners = findOwners(s, a.cfg.Owners, a.previous.Owners)

@@ -39,6 +39,9 @@ type finding struct {
 }
 
 func scopeOf(key cluster.ProblemKey) Scope {
+	if key == cluster.KeyReassignment {
+		return scopeReassignment
+	}
 	switch problems.SubjectOf(key) {
 	case cluster.SubjectGroup:
 		return ScopeGroups
@@ -80,6 +83,8 @@ func (p *pass) find() (all []*finding) {
 			all = append(all, p.splitLater(f)...)
 		case f.Key == cluster.KeyVoters && len(p.restarting) > 0:
 			// A short restart of a controller is only information.
+			all = append(all, f)
+		case f.scope == scopeReassignment:
 			all = append(all, f)
 		case f.Key == cluster.KeyReplicasLag:
 			f.onlyJoins = true

@@ -35,11 +35,11 @@ type Summary struct {
 	Brokers []int32 `json:"brokers,omitempty"`
 	// Groups holds the consumer groups that had a problem, or were waiting for the outage to end.
 	Groups Names `json:"groups,omitzero"`
-	// Topics holds the topics that had a problem, were offline or rejected writes.
+	// Topics holds the topics that had a problem, were offline, rejected writes or were reassigned.
 	Topics Names `json:"topics,omitzero"`
-	// Owners holds the owners of the groups or topics. An incident with the scope `cluster` or `risk` concerns all owners.
+	// Owners holds the owners of the groups or topics. An incident with the scope `cluster`, `risk` or `reassignment` concerns all owners.
 	Owners []string `json:"owners,omitempty"`
-	// Scope is `cluster`, `groups`, `topics`, `risk` or `test`.
+	// Scope is `cluster`, `groups`, `topics`, `risk`, `reassignment` or `test`.
 	Scope Scope `json:"scope"`
 	// Peaks holds the effects at their worst.
 	Peaks Peaks `json:"peaks,omitzero"`
@@ -74,6 +74,8 @@ const (
 	ScopeTopics  Scope = "topics"
 	ScopeRisk    Scope = "risk"
 	scopeTest    Scope = "test"
+	// A reassignment can run for days, and is neither the cause nor an effect of the faults in that time.
+	scopeReassignment Scope = "reassignment"
 )
 
 // Names is a list of groups or topics.

@@ -205,7 +205,7 @@ func (f *Filter) matchesSubjects(in *Incident) bool {
 	case f.Topic != "" && !slices.Contains(in.Topics.Names, shortenName(f.Topic)):
 		return false
 	}
-	concernsAll := in.Scope == ScopeCluster || in.Scope == ScopeRisk
+	concernsAll := in.Scope == ScopeCluster || in.Scope == ScopeRisk || in.Scope == scopeReassignment
 	return f.Owner == "" || concernsAll || slices.Contains(in.Owners, f.Owner)
 }
 

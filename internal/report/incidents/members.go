@@ -216,6 +216,9 @@ func (p *pass) update(m *member, f *finding) {
 	if !f.Observed {
 		p.isBlind[in] = true
 	}
+	if f.scope == scopeReassignment {
+		in.Topics.addAll(movedTopics(p.s))
+	}
 	for _, e := range f.Effects {
 		if e.Of == cluster.AffectedGroups && f.scope == ScopeCluster {
 			for _, name := range e.Names {
@@ -245,6 +248,16 @@ func (p *pass) update(m *member, f *finding) {
 	if in.hasEntries(f.key.ProblemKey) {
 		p.noteChange(m, f)
 	}
+}
+
+func movedTopics(s *cluster.Snapshot) map[string]bool {
+	topics := map[string]bool{}
+	for i := range s.Reassignments {
+		if move := &s.Reassignments[i]; !move.IsIgnored {
+			topics[move.Topic] = true
+		}
+	}
+	return topics
 }
 
 func (p *pass) raiseLag(in *live, g *cluster.Group) {

@@ -485,3 +485,22 @@ func TestAlertTestIsAnIncidentOfItsOwn(t *testing.T) {
 		t.Errorf("have alerted: %+v", alerted)
 	}
 }
+
+func TestReassignmentIsAnIncidentOfItsOwn(t *testing.T) {
+	s := newScene(t)
+	move := cluster.Problem{Key: cluster.KeyReassignment, Severity: cluster.SeverityInfo, Text: "Throttled", Since: s.now(), Observed: true}
+	move.Decision.Rule = cluster.RuleInformation
+	s.polls(15*time.Minute, move)
+	s.polls(5*time.Minute, s.down(1, alert.BrokerDown), move)
+	move.Text = "Not throttled"
+	s.polls(5*time.Minute, move)
+	s.polls(time.Minute)
+	all := s.List(Filter{Owner: "any"}).Incidents
+	clustertest.Equal(t, "incidents", len(all), 2)
+	clustertest.Equal(t, "duration of the fault", all[0].Duration(s.now()), "5 min")
+	var timeline []string
+	for _, e := range s.Find(all[1].ID).Timeline {
+		timeline = append(timeline, e.Text)
+	}
+	clustertest.Equal(t, "timeline", strings.Join(timeline, "; "), "Throttled; Not throttled; Ended: Not throttled")
+}

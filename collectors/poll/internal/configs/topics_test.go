@@ -22,7 +22,7 @@ func TestMinISRRefreshesOldestFirst(t *testing.T) {
 			p.topics[name] = topicConfig{minISR: 1, read: time.Now().Add(-time.Duration(i) * time.Second)}
 		}
 		time.Sleep(2 * MaxAge)
-		due := p.topicsToRefresh(metadata, time.Now())
+		due := p.topicsToRefresh(metadata, nil, time.Now())
 		if len(due) != configsBatch || due[0] != fmt.Sprintf("t%04d", configsBatch) || slices.Contains(due, "t0000") {
 			t.Errorf("got %d topics, the first is %s", len(due), due[0])
 		}
@@ -93,5 +93,21 @@ func TestProblemTopicsAreReadInTurn(t *testing.T) {
 	doubtful := &cluster.Snapshot{OutdatedBroker: new(int32(0))}
 	if due := p.problemTopics(&round.Round{Snapshot: doubtful, Prev: prev}, metadata); len(due) > 0 {
 		t.Errorf("got %d topics while the brokers disagree", len(due))
+	}
+}
+
+func TestOnlyMovingTopicsAreReadSooner(t *testing.T) {
+	now := time.Now()
+	p := &Reader{topics: topicConfigs{
+		"begins": {read: now},
+		"ended":  {read: now.Add(-throttleInterval), wasMoving: true},
+		"fresh":  {read: now, wasMoving: true},
+		"old":    {read: now.Add(-throttleInterval), wasMoving: true},
+		"still":  {read: now.Add(-throttleInterval)},
+	}}
+	metadata := &cluster.TopicMetadata{Topics: []cluster.Topic{{Name: "begins"}, {Name: "ended"}, {Name: "fresh"}, {Name: "old"}, {Name: "still"}}}
+	due := p.topicsToRefresh(metadata, map[string]bool{"begins": true, "fresh": true, "old": true}, now)
+	if want := []string{"begins", "old"}; !slices.Equal(due, want) {
+		t.Errorf("got %v, want %v", due, want)
 	}
 }

@@ -36,6 +36,8 @@ type Round struct {
 	ZooKeeper ZooKeeper
 	Configs   Configs
 
+	// MovingTopics contains the topics with a reassignment.
+	MovingTopics map[string]bool
 	// Distrusted contains the brokers for which another one may be answering.
 	Distrusted []kafka.Node
 	// FailedLeaders contains the brokers whose request for end or start offsets has failed.

@@ -10,7 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 )
 
-// Kinds are the problems of partitions that no failed broker explains.
+// Kinds are the problems of partitions that no failed broker explains, and the note on a reassignment.
 var Kinds = detect.Table{
 	{
 		Name: cluster.KeyOffline.Kind, Rank: detect.RankPartitions,
@@ -36,6 +36,11 @@ var Kinds = detect.Table{
 		NeedsNoData: "it counts past ISR shrinks, which expire",
 		Alerts:      detect.Alerts{alert.ISRFlapping},
 		Forbids:     &detect.Prohibition{Always: cluster.ForbidLeading, StillServes: true, IsFlapping: true, IsLag: true},
+	},
+	{
+		Name:  cluster.KeyReassignment.Kind,
+		Check: checkReassignment, Sees: seesReassignments,
+		Forbids: detect.ForbidsNothing,
 	},
 }
 
