@@ -76,7 +76,10 @@ var zookeeperCollector = &Collector{
 }
 
 // minimalStats are the statistics that metrics.minimal keeps.
-var minimalStats = []string{"zk_avg_latency", "zk_outstanding_requests", "zk_num_alive_connections"}
+var minimalStats = []string{
+	"zk_avg_latency", "zk_outstanding_requests", "zk_num_alive_connections",
+	cluster.StatFsyncs, cluster.StatFsyncMillis, cluster.StatRejections,
+}
 
 // zkStats returns the statistics of srvr and mntr, by the names that mntr uses.
 func zkStats() (all []metric) {
@@ -109,7 +112,9 @@ func zkStats() (all []metric) {
 		{"zk_max_proposal_size", "Size of the leader's largest proposal in bytes."},
 		{"zk_min_proposal_size", "Size of the leader's smallest proposal in bytes."},
 		{"zk_fsync_threshold_exceed_count", "Number of transaction log syncs that exceeded the warning threshold (late releases of ZooKeeper 3.4)."},
-		{"zk_connection_rejected", "Number of rejected connections."},
+		{cluster.StatFsyncs, "Number of transaction log syncs since the statistics were reset (since ZooKeeper 3.6)."},
+		{cluster.StatFsyncMillis, "Total duration of transaction log syncs in milliseconds since the statistics were reset (since ZooKeeper 3.6)."},
+		{cluster.StatRejections, "Number of rejected connections."},
 		{"zk_stale_requests", "Number of requests whose connection was closed before they were processed."},
 		{"zk_throttled_ops", "Number of throttled requests."},
 		{"zk_auth_failed_count", "Number of failed authentications (since ZooKeeper 3.6)."},

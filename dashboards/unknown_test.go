@@ -59,3 +59,19 @@ func TestCountersOfUnreadableCluster(t *testing.T) {
 		}
 	}
 }
+
+func TestZooKeeperCounters(t *testing.T) {
+	counters := func(syncs, millis int) []string {
+		return []string{
+			series("a1", "zk_cnt_fsynctime", `zk_server="z"`, syncs),
+			series("a1", "zk_sum_fsynctime", `zk_server="z"`, millis),
+			series("a1", "zk_connection_rejected", `zk_server="z"`, 7),
+		}
+	}
+	before := counters(1000, 2000)
+	syncTime := panelOf(t, "controllers", "Disk sync time").Targets[0].Expr
+	expectRows(t, results(t, "round("+syncTime+")", before, counters(1002, 5000)), "1500")
+	// Without syncs, their duration is unknown.
+	expectRows(t, results(t, syncTime, before, before))
+	expectRows(t, results(t, panelOf(t, "controllers", "Rejected connections").Targets[0].Expr, before, before), "0")
+}

@@ -77,5 +77,25 @@ or label_replace(max by (node) (kafka_quorum_node_role{role="leader"}) == 1, "no
 			column{header: "Backlog", expr: backlog("zk_outstanding_requests{}", "kafka_quorum_lag_records{}")},
 			column{header: "Latency", expr: `max by (server) (` + zooKeeper(`zk_avg_latency{}`) + `)`, config: unit("ms")},
 			column{header: "Connections", expr: `max by (server) (` + zooKeeper(`zk_num_alive_connections{}`) + `)`},
-		))
+		)).
+		WithRow(zooKeeperRow())
+}
+
+// zooKeeperRow is collapsed, because it is empty for KRaft and without mntr.
+func zooKeeperRow() *dashboard.RowBuilder {
+	return dashboard.NewRowBuilder("ZooKeeper disks and connections").Collapsed(true).
+		WithPanel(withLimit(graph(
+			"Disk sync time",
+			"Average time that a ZooKeeper server takes to sync its transaction log. The line has gaps while nothing is written. Good: a few milliseconds."+runbook("ZooKeeperSlow"),
+			"ms",
+			"{{zk_server}}",
+			`max by (zk_server) (rate(zk_sum_fsynctime{}[$__rate_interval]) / (rate(zk_cnt_fsynctime{}[$__rate_interval]) > 0))`,
+		), 1000).NoValue("no data: needs writes, and mntr in ZooKeeper 3.6 or later")).
+		WithPanel(graph(
+			"Rejected connections",
+			"Connections that a ZooKeeper server has rejected, usually because a client host has reached maxClientCnxns. Good: 0.",
+			"suffix:/min",
+			"{{zk_server}}",
+			"max by (zk_server) ("+rateOf("zk_connection_rejected{}")+")",
+		).NoValue("no data: needs mntr in ZooKeeper 3.6 or later").AxisSoftMax(1))
 }

@@ -52,7 +52,7 @@ func checkDashboards(t *testing.T, zooKeeper string, perPartition bool) {
 
 	queries := dashboardQueries(t)
 	for name, expr := range queries {
-		if needsProblemOrTLS(expr) {
+		if needsProblemOrTLS(expr) || needsMntr.MatchString(expr) {
 			queries[name] = "(" + expr + ") or vector(0)"
 		}
 	}
@@ -68,6 +68,10 @@ func checkDashboards(t *testing.T, zooKeeper string, perPartition bool) {
 	// A broker that twice fails to describe its log directories in time is asked again after two minutes.
 	prometheus.waitForResults(t, queries, 5*time.Minute)
 }
+
+// needsMntr matches the queries that have no result with ZooKeeper's default whitelist. TestZooKeeperCounters in
+// dashboards/ checks their results.
+var needsMntr = regexp.MustCompile(`zk_sum_fsynctime|zk_connection_rejected`)
 
 // needsPartitions matches the names of the panels and recorded series that are about single partitions.
 var needsPartitions = regexp.MustCompile(`^evenkeel-topics.json/Partitions/|^evenkeel-groups.json/Lag by partition/|` +

@@ -1,0 +1,39 @@
+package cluster
+
+import "time"
+
+// The counters that ZooKeeper 3.6 and later report in mntr.
+const (
+	StatFsyncs      = "zk_cnt_fsynctime"
+	StatFsyncMillis = "zk_sum_fsynctime"
+	StatRejections  = "zk_connection_rejected"
+)
+
+// sustainedSamples is how many bad samples make a fault sustained. A short burst can fall into two.
+const sustainedSamples = 3
+
+// CounterStreak follows a counter of a ZooKeeper server, which is sampled about once a minute.
+type CounterStreak struct {
+	// At is the time of the last sample.
+	At time.Time `json:"at"`
+	// Count is the number of events that the server had counted then.
+	Count float64 `json:"count,omitempty"`
+	// Millis is their total duration, if they have one.
+	Millis float64 `json:"millis,omitempty"`
+	// Bad is the number of samples in the streak that have shown a fault.
+	Bad int `json:"bad,omitempty"`
+	// LastBad is the time of the last of these samples.
+	LastBad time.Time `json:"last_bad,omitzero"`
+	// Mean is the mean duration of the events that this sample has added.
+	Mean time.Duration `json:"mean,omitempty"`
+}
+
+// IsSustained reports whether a streak is too long to be a single burst.
+func IsSustained(s CounterStreak) bool { return s.Bad >= sustainedSamples }
+
+// HasFsyncStats reports whether a server has reported the number and the duration of its syncs.
+func HasFsyncStats(s *Server) bool {
+	_, hasCount := s.Stats[StatFsyncs]
+	_, hasMillis := s.Stats[StatFsyncMillis]
+	return hasCount && hasMillis
+}
