@@ -319,7 +319,7 @@ func newSceneSnapshot(at time.Time) *sceneSnapshot {
 			Address: name,
 			Mode:    mode,
 			Status:  cluster.ServerOK,
-			Stats:   map[string]float64{"zk_outstanding_requests": 0},
+			Stats:   map[string]float64{"zk_outstanding_requests": 0, cluster.StatRejections: 0},
 		})
 		topic.Partitions = append(topic.Partitions, cluster.Partition{
 			ID: i, State: cluster.StateRecorded, Leader: id, LeaderEpoch: 1, Version: 1,

@@ -114,6 +114,10 @@ type SavedHistory struct {
 	Leading map[int32]PartitionTerm `json:"leading,omitempty"`
 	// Terms contains the recent terms of ElectedController and ElectedZooKeeper, the current one last.
 	Terms map[string][]Term `json:"terms,omitempty"`
+	// Fsyncs follows how long each ZooKeeper server takes to sync its transaction log.
+	Fsyncs map[string]CounterStreak `json:"fsyncs,omitempty"`
+	// Rejections follows the connections that each ZooKeeper server rejects.
+	Rejections map[string]CounterStreak `json:"rejections,omitempty"`
 }
 
 // The roles that servers are elected to.

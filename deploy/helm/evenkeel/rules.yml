@@ -1060,7 +1060,7 @@ groups:
         {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
-        {{ else }}ZooKeeper server {{ $labels.zk_server }} in cluster {{ $labels.kafka_cluster }} has a persistent request backlog. {{ end -}}
+        {{ else }}ZooKeeper server {{ $labels.zk_server }} in cluster {{ $labels.kafka_cluster }} has a slow disk or a persistent request backlog. {{ end -}}
         Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         ZooKeeper server {{ $labels.zk_server }} in cluster {{ $labels.kafka_cluster }} is slow

@@ -72,6 +72,8 @@ func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) {
 	observeResponses(&c.before, next, c.SlowResponse)
 	h.Terms = followTerms(c.before.Terms, next)
 	h.SlowSince = followQueues(c.before.SlowSince, next, c.SlowQueue)
+	h.Fsyncs = followStreaks(c.before.Fsyncs, next, sampleFsyncs)
+	h.Rejections = followStreaks(c.before.Rejections, next, sampleRejections)
 	c.before = *h
 }
 

@@ -65,8 +65,13 @@ var Kinds = detect.Table{
 	},
 	{
 		Name: "slow", Subject: cluster.SubjectServer, Rank: detect.RankVoters,
-		Check: checkSlowServers, Sees: seesServers,
+		Check: checkSlowServers, Sees: seesSlowServer,
 		Alerts:  detect.Alerts{alert.ZooKeeperSlow},
+		Forbids: detect.ForbidsNothing,
+	},
+	{
+		Name: "rejected ZooKeeper connections", Subject: cluster.SubjectQuorum,
+		Check: checkRejections, Sees: seesRejections,
 		Forbids: detect.ForbidsNothing,
 	},
 	{

@@ -2,7 +2,6 @@ package quorum
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
@@ -10,34 +9,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/explain"
 )
-
-// slowPeriod is how long a ZooKeeper server's request queue must stay long before the server counts as slow.
-const slowPeriod = 2 * time.Minute
-
-func checkSlowServers(d *detect.Detector) {
-	for server, since := range d.Snapshot.History.SlowSince {
-		isRead := servers(d, func(s *cluster.Server) bool { return s.Name == server && s.Status == cluster.ServerOK }).Count > 0
-		if !isRead {
-			continue
-		}
-		p := detect.Finding{Problem: cluster.Problem{
-			Key:    cluster.ProblemKey{Subject: server},
-			Text:   "ZooKeeper server " + server + " is slow",
-			Reason: "requests have been queuing on the server for several minutes",
-			Advice: advice.Join(advice.Do("check slow server", "Check the server for a slow disk, long GC pauses and high load."),
-				advice.DataLoss("move logs", "If you change dataLogDir, move the transaction logs too, or the server will lose data.")),
-		}}
-		if d.Snapshot.Finished.Sub(since) < slowPeriod {
-			p.Reason = "requests are queuing on the server"
-			if !d.Snapshot.IsSinglePoll {
-				d.AddEarly(p)
-				continue
-			}
-			p.Tolerated = slowPeriod
-		}
-		d.AddFinding(p)
-	}
-}
 
 func whoKeepsChanging(p *cluster.Problem) string {
 	if p.Key.Subject == cluster.ElectedZooKeeper {
