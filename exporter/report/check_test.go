@@ -266,6 +266,48 @@ func TestCheckThatRunsOutOfTime(t *testing.T) {
 	}
 }
 
+func TestCheckDuringFailover(t *testing.T) {
+	for name, c := range map[string]struct {
+		replicas     int
+		electedAfter time.Duration
+		want         cluster.Verdict
+		wantDuration time.Duration
+	}{
+		"a leader is elected":     {3, 2500 * time.Millisecond, cluster.Warning, 3 * time.Second},
+		"no leader is elected":    {3, time.Hour, cluster.Critical, 10 * time.Second},
+		"no replica is available": {1, time.Hour, cluster.Critical, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			sim := simulation.New(simulation.Releases["4.4"])
+			sim.CreateTopic("orders", 3, c.replicas)
+			partition := sim.Partition("orders", 0)
+			sim.Stop(sim.Brokers[partition.Leader])
+			successor := partition.Leader
+			partition.Leader = cluster.NoLeader
+			cfg, err := config.Parse("test.yml", fmt.Appendf(nil, `clusters: [{name: a, %s, rebalance: {lock_path: ""}}]`, sim.Addresses()))
+			if err != nil {
+				t.Fatal(err)
+			}
+			started := time.Now()
+			p := &process{config: cfg.Clusters[0], log: slog.New(slog.DiscardHandler)}
+			p.readState = func() (*state.File, error) { return state.Read("", p.log) }
+			p.connector = sim.Connector(func() {
+				if time.Since(started) > c.electedAfter {
+					partition.Leader = successor
+				}
+			})
+			defer p.close()
+			a, err := p.check(t.Context(), false)
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Log(a.text(false))
+			clustertest.Equal(t, name, a.Verdict, c.want)
+			clustertest.Equal(t, name+": duration", time.Since(started).Round(time.Second), c.wantDuration)
+		})
+	}
+}
+
 func TestCheckOfUnreadGroups(t *testing.T) {
 	for _, c := range []struct {
 		objective config.Objective

@@ -35,6 +35,8 @@ type pollScheduler struct {
 	backoff  backoff
 	origin   time.Time // start of the followUps
 	followUp int       // index of the next one; from len(followUps) on none is due
+	// failoverEnd is when partitions become critical unless they have a leader. It is zero if none is failing over.
+	failoverEnd time.Time
 }
 
 func newPollScheduler(interval time.Duration) *pollScheduler {
@@ -92,6 +94,9 @@ func (s *pollScheduler) next() (time.Time, cluster.Trigger) {
 	if s.partial {
 		followUp(s.ended.Add(retryGap))
 	}
+	if !s.failoverEnd.IsZero() {
+		followUp(s.failoverEnd)
+	}
 	if s.event != "" && earliest.Before(at) {
 		at = earliest
 		trigger = s.event
@@ -124,6 +129,14 @@ func (s *pollScheduler) end(trigger cluster.Trigger, settled, partial bool, wait
 		s.origin = now
 		s.followUp = 0
 		s.backoff.grow(s.gap(), now)
+	}
+}
+
+// awaitFailover schedules a poll for the end of a failover. The snapshot is nil if the poll has failed.
+func (s *pollScheduler) awaitFailover(snapshot *cluster.Snapshot) {
+	s.failoverEnd = time.Time{}
+	if snapshot != nil {
+		s.failoverEnd = cluster.FailoverEnd(snapshot)
 	}
 }
 

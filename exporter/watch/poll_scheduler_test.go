@@ -168,3 +168,14 @@ func TestEventDuringPoll(t *testing.T) {
 	l.p.end(cluster.TriggerInterval, false, false, 0, l.now)
 	l.polls(250*ms, cluster.TriggerWatch, 0, false)
 }
+
+func TestPollAtEndOfFailover(t *testing.T) {
+	l := newTimeline(t, time.Minute)
+	l.polls(0, cluster.TriggerInterval, 50*ms, false)
+	s := &cluster.Snapshot{}
+	cluster.SetFailoverEnd(s, zero.Add(10*time.Second))
+	l.p.awaitFailover(s)
+	l.polls(10*time.Second, cluster.TriggerFollowUp, 50*ms, false)
+	l.p.awaitFailover(nil)
+	l.polls(70*time.Second, cluster.TriggerInterval, 50*ms, false)
+}

@@ -1,6 +1,9 @@
 package cluster
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // Verdict is the overall health of a cluster.
 type Verdict uint8
@@ -48,6 +51,13 @@ func (s *Snapshot) Verdict() Verdict {
 	}
 	return worst
 }
+
+// FailoverEnd returns when the first of the partitions that may be failing over should have a leader. The verdict is
+// provisional until then. It returns zero if there are none, or if other partitions are offline anyway.
+func FailoverEnd(s *Snapshot) time.Time { return s.failoverEnd }
+
+// SetFailoverEnd must be called before the snapshot is published.
+func SetFailoverEnd(s *Snapshot, end time.Time) { s.failoverEnd = end }
 
 // isFault reports whether the poll has shown a problem to be the cluster's own, and not only a limit of evenkeel's view.
 func (s *Snapshot) isFault(p *Problem) bool {

@@ -80,12 +80,13 @@ func (p *Finding) setConditions(d *Detection, before map[AlertKey]cluster.AlertS
 		p.Alerts = append(p.Alerts, state)
 	}
 	slices.SortStableFunc(p.Alerts, compareAlerts)
-	if len(p.Alerts) == 0 {
+	worst := slices.IndexFunc(p.Alerts, func(state cluster.AlertState) bool { return state.Name != p.Passing })
+	if worst < 0 {
 		p.Severity = cluster.SeverityInfo
 		return
 	}
-	p.Alert = p.Alerts[0].Name
-	p.Severity = problemSeverity(&p.Alerts[0])
+	p.Alert = p.Alerts[worst].Name
+	p.Severity = problemSeverity(&p.Alerts[worst])
 }
 
 // dueAt returns when an alert fires. Like the long rules, it counts in whole seconds. Most delays are a multiple of the

@@ -87,6 +87,9 @@ type Finding struct {
 	PartOf cluster.ProblemKey
 	// Tolerated is how long no action is needed, because the problem usually resolves itself.
 	Tolerated time.Duration
+	// Passing names a condition that is expected to end within seconds. Its delay runs, but the problem takes its alert
+	// and severity from the other conditions.
+	Passing string
 
 	// mayBeOld is true if the first poll has found the problem, and no recent state file shows that it is new.
 	mayBeOld bool

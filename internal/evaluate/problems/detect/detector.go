@@ -54,6 +54,8 @@ type Detector struct {
 	// configured is the tracker that applies the alert overrides, so it knows which failures have been reported.
 	configured *alertstate.Tracker
 	accepted   config.Risks
+	// failoverEnds is from the last poll.
+	failoverEnds failoverEnds
 	// delay is [Settings.Delay], or nil.
 	delay func(name, subject string) *time.Duration
 	// ignores reports whether a problem is turned off.
@@ -189,6 +191,13 @@ func (d *Detector) AddWithImpact(p Finding) *Finding {
 	}
 	if i.Offline.Count > i.accepted+i.announcedOffline && d.Exceeds(alert.Offline, float64(d.Snapshot.Summary.Offline)) {
 		p.Conditions = append(p.Conditions, alert.Offline.Name)
+	}
+	// Objections take the severity of their problem, and a failover must not weaken them.
+	if i.failingOver > 0 && i.stuck == 0 && !d.IsBuiltIn {
+		p.Passing = alert.Offline.Name
+		if p.Key != cluster.KeyOffline {
+			p.SurroundReason("", "the offline partitions are failing over to in-sync replicas")
+		}
 	}
 	if i.UnderMinISR.Count > i.announcedUnderMinISR && d.Exceeds(alert.UnderMinISR, float64(max(d.Snapshot.Summary.UnderMinISR, i.UnderMinISR.Count))) {
 		p.Conditions = append(p.Conditions, alert.UnderMinISR.Name)

@@ -18,6 +18,8 @@ type Engine struct {
 	// builtIn decides what is safe, and configured decides what is shown and who is notified.
 	builtIn    pipeline
 	configured pipeline
+
+	failoverEnds failoverEnds
 }
 
 // Settings configure an update of the [Engine].
@@ -51,7 +53,9 @@ func (e *Engine) Update(s *cluster.Snapshot, c Settings) alertstate.Result {
 	configured := e.newDetector(s, c)
 	configured.Impacts = builtIn.Impacts
 	configured.delay = c.Delay
-	return e.configured.run(configured)
+	result := e.configured.run(configured)
+	e.failoverEnds = configured.Impacts.failovers.finish(s)
+	return result
 }
 
 func (e *Engine) newDetector(s *cluster.Snapshot, c Settings) *Detector {
@@ -64,6 +68,8 @@ func (e *Engine) newDetector(s *cluster.Snapshot, c Settings) *Detector {
 		configured: &e.configured.tracker,
 		accepted:   c.Accepted,
 		ignores:    c.Ignores,
+
+		failoverEnds: e.failoverEnds,
 	}
 }
 

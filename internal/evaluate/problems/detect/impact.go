@@ -24,6 +24,9 @@ type Impact struct {
 	// announcedOffline and announcedUnderMinISR count the partitions that do not alert; see isAcceptedMaintenance.
 	announcedOffline     int
 	announcedUnderMinISR int
+	// failingOver counts the offline partitions that are failing over, and stuck the others, unless they are accepted.
+	failingOver int
+	stuck       int
 	// assumedMinISR is the minimum ISR that was only assumed for some of UnderMinISR, or 0.
 	assumedMinISR int
 	// Unreplicated counts the offline partitions that have no other replica.
@@ -130,8 +133,9 @@ type Impacts struct {
 	culpritsOf func(brokerFault) []alertstate.Culprit
 	// offline counts the offline partitions of each broker, and of each topic that has too few replicas.
 	offline map[alertstate.Culprit]alertstate.Masked
-	// BlockedLeaders lead a partition that is below its minimum ISR.
+	// BlockedLeaders lead a partition whose high watermark cannot advance, because it lacks followers.
 	BlockedLeaders map[int32]bool
+	failovers      failovers
 }
 
 // findImpacts sets the impacts. That takes most of a run's time during an outage, so it keeps those of an earlier run
@@ -156,6 +160,7 @@ func (d *Detector) newImpacts(c circumstances) *Impacts {
 		Groups:         map[string][]Outage{},
 		offline:        map[alertstate.Culprit]alertstate.Masked{},
 		BlockedLeaders: map[int32]bool{},
+		failovers:      failovers{before: d.failoverEnds, ends: failoverEnds{}},
 	}
 	i.sharesOf = cached(i.findShares)
 	i.culpritsOf = cached(i.findCulprits)
@@ -258,8 +263,15 @@ func (i *Impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 	name := cluster.NameOf(t, p)
 	electable := CompleteReplicas(p)
 	causes := i.appendCauses(nil, p, electable, cluster.KeyOffline)
+	isAccepted := i.isAcceptedMaintenance(t, p) || i.isAcceptedOutage(t, p)
+	isFailingOver := i.failovers.add(name, i.canFailOver(p, causes), isAccepted, i.snapshot)
 	add := func(cause cluster.ProblemKey) {
 		i.Of(cause).Offline.AddPartition(name)
+		if isFailingOver {
+			i.Of(cause).failingOver++
+		} else if !isAccepted {
+			i.Of(cause).stuck++
+		}
 		if len(p.Replicas) == 1 {
 			i.Of(cause).Unreplicated++
 		}
@@ -299,7 +311,6 @@ func (i *Impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 	if HasTooFewReplicas(t, p) {
 		count(TopicCulprit(t.Name))
 	}
-	isAccepted := i.isAcceptedMaintenance(t, p) || i.isAcceptedOutage(t, p)
 	i.addOutage(Outage{Partition: name, Alert: alert.Offline, Causes: causes}, p, electable, isAccepted)
 }
 

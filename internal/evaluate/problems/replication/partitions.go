@@ -20,7 +20,7 @@ func checkOffline(d *detect.Detector) {
 		return
 	}
 	if d.Impacts.Of(cluster.KeyOffline).HasOffline() {
-		d.AddWithImpact(detect.Finding{Count: &d.Snapshot.Summary.Offline, Tolerated: detect.FailoverPeriod, Problem: cluster.Problem{
+		d.AddWithImpact(detect.Finding{Count: &d.Snapshot.Summary.Offline, Problem: cluster.Problem{
 			Text:   "Partitions have no leader",
 			Reason: "the brokers that could lead them are registered",
 			Advice: advice.CheckControllerLog,
