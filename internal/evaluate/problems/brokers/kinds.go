@@ -73,7 +73,7 @@ var HealthKinds = detect.Table{
 		Alerts: detect.Alerts{alert.BrokerNotReady},
 		Inhibitions: []detect.Inhibition{
 			{When: isOutOfService, AsPart: true},
-			{By: detect.Alerts{alert.UnderMinISR}, When: waitsForFollowers, OnlyNew: true},
+			{By: detect.Alerts{alert.UnderMinISR, alert.NoController}, When: waitsForFollowers, OnlyNew: true},
 		},
 		Forbids: &detect.Prohibition{Always: cluster.ForbidLeading},
 	},
@@ -150,8 +150,8 @@ func isOutOfService(_ *detect.Detector, p, cause *detect.Finding) bool {
 	return stopsClients && p.Key.Item == string(cluster.SourceOffsets) && slices.Contains(cause.Brokers, p.Brokers[0])
 }
 
-// waitsForFollowers reports whether the broker leads a partition that is below its minimum ISR. A new leader serves no
-// offsets until its high watermark has caught up. In Kafka 3.7 and later, that takes min.insync.replicas replicas.
+// waitsForFollowers reports whether the broker leads a partition that lacks followers. A new leader serves no offsets
+// until its high watermark has caught up. That takes the whole ISR, and in Kafka 3.7 and later min.insync.replicas replicas.
 func waitsForFollowers(d *detect.Detector, p, _ *detect.Finding) bool {
 	return p.Key.Item == string(cluster.SourceOffsets) && d.Impacts.BlockedLeaders[p.Brokers[0]]
 }

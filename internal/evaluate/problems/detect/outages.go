@@ -55,6 +55,10 @@ func (i *Impacts) addUncontrolled(metadata *cluster.TopicMetadata) {
 				lost++
 			}
 		}
+		// Only a controller can remove a silent follower from the ISR, so a new leader keeps waiting for it.
+		if lost > 0 && !p.End.Known() {
+			i.BlockedLeaders[p.Leader] = true
+		}
 		if name := cluster.NameOf(t, p); lost > len(p.Replicas)/2 {
 			i.Outages[name] = Outage{name, alert.NoController, causes, start}
 		}
