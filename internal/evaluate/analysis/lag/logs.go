@@ -170,6 +170,9 @@ func (l *logs) keepAll(m *GroupMemory) {
 
 func (l *log) keep(offset int64, t *topicHistory) {
 	l.needed = min(l.needed, offset)
+	if len(l.marks) >= maxMarks {
+		l.commits = append(l.commits, offset)
+	}
 	if t.isExpected {
 		l.wanted = min(l.wanted, offset)
 	}
@@ -181,10 +184,11 @@ func (l *log) keep(offset int64, t *topicHistory) {
 }
 
 // prune drops the topics and marks that no group needs. It also keeps those of groups that could not be read in this poll.
-func (l *logs) prune(memories map[string]*GroupMemory, histories map[string]*history, slot int) {
+func (l *logs) prune(memories map[string]*GroupMemory, histories map[string]*history, slot int, now time.Time) {
 	for _, t := range l.topics {
 		for i := range t.partitions {
 			t.partitions[i].needed = math.MaxInt64
+			t.partitions[i].commits = t.partitions[i].commits[:0]
 			t.partitions[i].wanted = math.MaxInt64
 			t.partitions[i].followed = math.MaxInt64
 			t.partitions[i].parked = -1
@@ -202,7 +206,10 @@ func (l *logs) prune(memories map[string]*GroupMemory, histories map[string]*his
 	for _, t := range l.topics {
 		t.isUsed = false
 		for i := range t.partitions {
-			t.partitions[i].prune()
+			log := &t.partitions[i]
+			log.prune()
+			slices.Sort(log.commits)
+			log.makeRoom(now.UnixMilli())
 		}
 	}
 	l.thin()

@@ -129,7 +129,6 @@ func (t *timeline) addResult(r TimestampOffset, logStart int64, now time.Time, r
 		return
 	default:
 		written = min(written, latest)
-		t.makeRoom(2, now.UnixMilli())
 		start := r.Offset.Int()
 		if r.Asked.UnixMilli() <= 0 {
 			// This is the oldest message. In a compacted log, groups with a lower

@@ -14,13 +14,19 @@ import (
 // half an hour, and for the days before with decreasing precision.
 const maxMarks = 128
 
+// minSpareMarks is how many marks a log keeps besides those around committed offsets. With many groups at different
+// offsets, it therefore exceeds maxMarks, by at most two marks per group.
+const minSpareMarks = maxMarks / 2
+
 // timeline records when the end of a log reached which offset. The write time of a message
 // is estimated from the marks before and after its offset, so no messages are read. All
 // times are in milliseconds since the epoch.
 type timeline struct {
-	marks              []mark // sorted by offset and time
-	needed             int64  // lowest offset whose write time may be needed
-	regressedSince     int64  // when the end moved backwards; 0 if it did not
+	marks  []mark // sorted by offset and time
+	needed int64  // lowest offset whose write time may be needed
+	// commits contains the committed offsets, sorted. It is only filled while the log is about to lose marks.
+	commits            []int64
+	regressedSince     int64 // when the end moved backwards; 0 if it did not
 	lookupsPausedUntil int64
 	uselessLookups     int8
 	// lostEnd is where the log ended before it last lost messages. Lower offsets may have been reused.
@@ -77,7 +83,7 @@ func (t *timeline) observe(end int64, sent, received time.Time, interval time.Du
 	case n > 1 && receivedMillis-t.marks[n-2].last < interval.Milliseconds()/2:
 		t.marks = t.marks[:n-1] // polls were less than an interval apart
 	}
-	t.makeRoom(1, receivedMillis)
+	t.makeRoom(receivedMillis)
 	t.marks = append(t.marks, mark{end: end, first: receivedMillis, last: sentMillis, seen: receivedMillis})
 }
 
@@ -212,20 +218,41 @@ func (t *timeline) insert(m mark) (changed bool) {
 	return true
 }
 
-// makeRoom removes marks until n more fit, first those whose loss costs the least precision relative
-// to their age. It must be called before marks are added, because appending to a full slice doubles
-// its capacity.
-func (t *timeline) makeRoom(n int, now int64) {
-	for len(t.marks) > maxMarks-n {
-		remove := 1
-		minLoss := math.Inf(1)
-		for i := 1; i < len(t.marks)-1; i++ {
-			gap := float64(t.marks[i+1].first - t.marks[i-1].last)
-			if loss := gap / float64(max(now-t.marks[i-1].last, 1)); loss < minLoss {
-				remove = i
-				minLoss = loss
-			}
+// makeRoom removes marks until one more fits, first those whose loss costs the least precision relative to their age.
+// It keeps those around committed offsets, which the search would otherwise have to find again and again.
+func (t *timeline) makeRoom(now int64) {
+	for len(t.marks) >= maxMarks {
+		remove, spare := t.leastUsefulMark(now)
+		if spare <= minSpareMarks {
+			break
 		}
 		t.marks = slices.Delete(t.marks, remove, remove+1)
 	}
+	// The marks from a search may have doubled the capacity.
+	if room := max(len(t.marks)+1, maxMarks); cap(t.marks) > room+room/4 {
+		t.marks = append(make([]mark, 0, room), t.marks...)
+	}
+}
+
+// leastUsefulMark returns the index of the mark to remove first, and how many may be removed at all. The last two
+// marks date the newest record.
+func (t *timeline) leastUsefulMark(now int64) (index, spare int) {
+	minLoss := math.Inf(1)
+	commits := t.commits
+	for i := 1; i < len(t.marks)-2; i++ {
+		before := &t.marks[i-1]
+		after := &t.marks[i+1]
+		for len(commits) > 0 && commits[0] < before.end {
+			commits = commits[1:]
+		}
+		if len(commits) > 0 && commits[0] < after.end {
+			continue
+		}
+		spare++
+		if loss := float64(after.first-before.last) / float64(max(now-before.last, 1)); loss < minLoss {
+			index = i
+			minLoss = loss
+		}
+	}
+	return index, spare
 }

@@ -105,7 +105,7 @@ func (t *Tracker) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 	}
 	found.Expired = t.expired(s.Finished, found.OffsetsRetention)
 	t.forget(s.Finished, cluster.MissingGroups(s), found)
-	t.logs.prune(t.memories, t.histories, t.slot)
+	t.logs.prune(t.memories, t.histories, t.slot, s.Finished)
 }
 
 // advanceSlot starts a new slot, unless the current one started less than an interval ago.
