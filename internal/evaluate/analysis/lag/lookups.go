@@ -53,6 +53,9 @@ const lookupPause = time.Hour
 // lookups are paused.
 const maxUselessLookups = 3
 
+// maxGuesses is how many lookups in a row assume steady traffic. Later ones bisect, which is slower but always converges.
+const maxGuesses = 4
+
 // maxMessageAge is the highest plausible age of a message. Timestamps of a producer that writes
 // seconds instead of milliseconds look more than 50 years old.
 const maxMessageAge = 20 * 365 * 24 * time.Hour
@@ -60,9 +63,8 @@ const maxMessageAge = 20 * 365 * 24 * time.Hour
 // oldestMessage is the timestamp that finds the first message of a log.
 var oldestMessage = time.UnixMilli(0)
 
-// nextLookup returns the timestamp to query the log for, to learn more about the write time
-// of a message. It returns false if no lookup is needed. The timestamp is the geometric mean
-// of the possible ages, because old messages need less precision.
+// nextLookup returns the timestamp to query the log for, to learn more about the write time of a message. It returns
+// false if no lookup is needed.
 func (t *timeline) nextLookup(offset int64, now time.Time, resolution time.Duration) (at time.Time, needed bool) {
 	earliest, latest, ok := t.writeTimeBounds(offset)
 	if !ok {
@@ -81,11 +83,27 @@ func (t *timeline) nextLookup(offset int64, now time.Time, resolution time.Durat
 	case earliest >= latest || areBoundsPrecise(earliest, latest, now, resolution):
 		return time.Time{}, false
 	}
-	minAge := float64(max(resolution.Milliseconds(), 1))
-	oldest := float64(now.UnixMilli() - earliest)
-	youngest := float64(now.UnixMilli() - latest)
-	age := math.Sqrt(max(oldest, minAge) * max(youngest, minAge/4))
-	return time.UnixMilli(min(max(now.UnixMilli()-int64(age), earliest+1), latest)), true
+	age := bisectAges(ageAt(now, latest), ageAt(now, earliest), resolution)
+	if estimate, _ := t.writeTime(offset, now, resolution); !estimate.IsZero() && t.lookupsInARow < maxGuesses {
+		age = guessAge(now.Sub(estimate), ageAt(now, earliest), resolution)
+	}
+	return time.UnixMilli(min(max(now.Add(-age).UnixMilli(), earliest+1), latest)), true
+}
+
+// bisectAges returns the geometric mean of two ages, because old messages need less precision.
+func bisectAges(youngest, oldest, resolution time.Duration) time.Duration {
+	resolution = max(resolution, time.Millisecond)
+	return time.Duration(math.Sqrt(float64(max(oldest, resolution)) * float64(max(youngest, resolution/4))))
+}
+
+// guessAge returns the age to ask for, so that a message ends up between precise bounds if the estimate is right.
+func guessAge(estimate, oldest, resolution time.Duration) time.Duration {
+	// One lookup may be enough. It asks as far ahead as the precision allows, because that is where the group goes next.
+	if precise := oldest - max(resolution, oldest/10)*19/20; estimate > precise {
+		return precise
+	}
+	// Otherwise, it takes a bound just before the message first.
+	return estimate + max(resolution, estimate/10)/3
 }
 
 // lastSeen returns the earliest possible write time of messages after the last known end, or math.MinInt64.
@@ -107,6 +125,8 @@ func (t *timeline) hasNoTimestamps(now time.Time) bool { return now.UnixMilli() 
 // addResult adds the response to a lookup in a log that starts at logStart.
 func (t *timeline) addResult(r TimestampOffset, logStart int64, now time.Time, resolution time.Duration) {
 	t.isTested = t.isTested || t.canCheck(r.Asked, resolution)
+	t.lookupsInARow = min(t.lookupsInARow+1, maxGuesses)
+	t.wasAsked = true
 	var changed bool
 	written := r.Timestamp.UnixMilli()
 	switch earliest, latest, known := t.writeTimeBounds(r.Offset.Int()); {

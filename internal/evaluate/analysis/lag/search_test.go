@@ -156,3 +156,11 @@ func TestOldTimestampsInABusyLog(t *testing.T) {
 		}
 	}
 }
+
+func TestSteadyTrafficTakesFewLookups(t *testing.T) {
+	b := newBacklogTest(0, false, backlogReader{behind: 2 * time.Hour, fetch: 1})
+	clustertest.Equal(t, "known", b.poll()[0].LagTime.Known(), true)
+	if want := maxGuesses * backlogPartitions; b.asked > want {
+		t.Errorf("got %d lookups, want at most %d", b.asked, want)
+	}
+}

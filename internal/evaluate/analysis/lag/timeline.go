@@ -29,6 +29,9 @@ type timeline struct {
 	regressedSince     int64 // when the end moved backwards; 0 if it did not
 	lookupsPausedUntil int64
 	uselessLookups     int8
+	// lookupsInARow counts the lookups since a poll without any, and wasAsked is true if the last poll had one.
+	lookupsInARow int8
+	wasAsked      bool
 	// lostEnd is where the log ended before it last lost messages. Lower offsets may have been reused.
 	lostEnd int64
 	// isTested is true if a lookup could be compared with evenkeel's own marks, or has failed.
@@ -60,6 +63,10 @@ func ageAt(now time.Time, millis int64) time.Duration {
 
 // observe records the end of the log. The query was sent at sent and answered at received.
 func (t *timeline) observe(end int64, sent, received time.Time, interval time.Duration) {
+	if !t.wasAsked {
+		t.lookupsInARow = 0
+	}
+	t.wasAsked = false
 	sentMillis := sent.UnixMilli()
 	receivedMillis := received.UnixMilli()
 	n := len(t.marks)

@@ -91,10 +91,11 @@ func TestTimelineIdleLog(t *testing.T) {
 func TestTimelineLookupsConverge(t *testing.T) {
 	day := 24 * time.Hour
 	for name, w := range map[string]*testLog{
-		"steady":        steady(clustertest.T0, 6000, day/1000),
-		"all at once":   steady(clustertest.T0.Add(5*day), 6000, time.Millisecond),
-		"a long pause":  {times: append(steady(clustertest.T0, 3000, time.Second).times, steady(clustertest.T0.Add(6*day), 3000, time.Second).times...)},
-		"just recently": steady(clustertest.T0.Add(7*day-time.Minute), 6000, 10*time.Millisecond),
+		"steady":         steady(clustertest.T0, 6000, day/1000),
+		"all at once":    steady(clustertest.T0.Add(5*day), 6000, time.Millisecond),
+		"a long pause":   {times: append(steady(clustertest.T0, 3000, time.Second).times, steady(clustertest.T0.Add(6*day), 3000, time.Second).times...)},
+		"a recent flood": {times: append(steady(clustertest.T0, 100, time.Hour).times, steady(clustertest.T0.Add(7*day-time.Hour), 5900, time.Second/2).times...)},
+		"just recently":  steady(clustertest.T0.Add(7*day-time.Minute), 6000, 10*time.Millisecond),
 	} {
 		for _, offset := range []int64{0, 1, 700, 2999, 3000, 5999} {
 			now := clustertest.T0.Add(7 * day)
