@@ -2,7 +2,6 @@ package lag
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -75,16 +74,22 @@ func (t *timeline) nextLookup(offset int64, now time.Time, resolution time.Durat
 	switch {
 	case t.hasNoTimestamps(now):
 		return time.Time{}, false
+	case t.skew.isUnconfirmed && len(t.marks) > 1:
+		return time.UnixMilli(t.marks[len(t.marks)-2].last - t.skew.millis), true
 	case earliest == math.MinInt64 && latest > recently:
-		// Most groups keep up. One lookup in the newest segment shows that, and leaves the old ones on disk.
-		return time.UnixMilli(recently), true
+		// Most groups keep up, and one lookup shows that.
+		return time.UnixMilli(recently - t.skew.millis), true
 	case earliest == math.MinInt64:
 		return oldestMessage, true
 	case earliest >= latest || areBoundsPrecise(earliest, latest, now, resolution):
 		return time.Time{}, false
+	// No lookup can bring the bounds closer together than the skew.
+	case latest-earliest <= t.skew.millis+t.skew.millis/4:
+		return time.Time{}, false
 	}
+	latest -= t.skew.millis
 	age := bisectAges(ageAt(now, latest), ageAt(now, earliest), resolution)
-	if estimate, _ := t.writeTime(offset, now, resolution); !estimate.IsZero() && t.lookupsInARow < maxGuesses {
+	if estimate, _ := t.writeTime(offset, now, resolution); !estimate.IsZero() && t.skew.millis == 0 && t.lookupsInARow < maxGuesses {
 		age = guessAge(now.Sub(estimate), ageAt(now, earliest), resolution)
 	}
 	return time.UnixMilli(min(max(now.Add(-age).UnixMilli(), earliest+1), latest)), true
@@ -117,10 +122,13 @@ func (t *timeline) lastSeen() int64 {
 func (t *timeline) pauseLookups(now time.Time) {
 	t.lookupsPausedUntil = now.Add(lookupPause).UnixMilli()
 	t.isTested = true
+	t.hasFailedLookups = true
 }
 
 // hasNoTimestamps reports whether the last lookup found none, or implausible ones.
-func (t *timeline) hasNoTimestamps(now time.Time) bool { return now.UnixMilli() < t.lookupsPausedUntil }
+func (t *timeline) hasNoTimestamps(now time.Time) bool {
+	return now.UnixMilli() < t.lookupsPausedUntil || t.skew.isUnusable()
+}
 
 // addResult adds the response to a lookup in a log that starts at logStart.
 func (t *timeline) addResult(r TimestampOffset, logStart int64, now time.Time, resolution time.Duration) {
@@ -129,18 +137,16 @@ func (t *timeline) addResult(r TimestampOffset, logStart int64, now time.Time, r
 	t.wasAsked = true
 	var changed bool
 	written := r.Timestamp.UnixMilli()
-	switch earliest, latest, known := t.writeTimeBounds(r.Offset.Int()); {
+	earliest, latest, known := t.writeTimeBounds(r.Offset.Int())
+	t.skew.isUnconfirmed = false
+	switch {
 	case r.Unsupported:
 		t.pauseLookups(now)
 		return
-	case t.contradicts(r, earliest, known, resolution):
-		if t.awaitsCheck(now, resolution) {
-			t.dropTimestamps()
-		}
-		t.pauseLookups(now)
+	case t.observeSkew(r, now, resolution):
 		return
 	case !r.Offset.Known() || !known: // all messages up to the last known end are older
-		changed = t.setLastWriteBefore(r.Asked.UnixMilli())
+		changed = t.setLastWriteBefore(r.Asked.UnixMilli() + t.skew.millis)
 		if changed {
 			t.seemedIdleAt = now.UnixMilli()
 		}
@@ -155,8 +161,10 @@ func (t *timeline) addResult(r TimestampOffset, logStart int64, now time.Time, r
 			// committed offset wait for it too.
 			start = min(start, logStart)
 		}
-		changed = t.insert(mark{end: start, first: r.Asked.UnixMilli(), last: written})
-		changed = t.insert(mark{end: r.Offset.Int() + 1, first: written, last: written}) || changed
+		before := mark{end: start, first: r.Asked.UnixMilli(), last: written}
+		after := mark{end: r.Offset.Int() + 1, first: written, last: written}
+		changed = t.insert(t.skew.widen(before, earliest, latest))
+		changed = t.insert(t.skew.widen(after, earliest, latest)) || changed
 	}
 	t.uselessLookups++
 	if changed {
@@ -166,37 +174,6 @@ func (t *timeline) addResult(r TimestampOffset, logStart int64, now time.Time, r
 		t.uselessLookups = 0
 		t.pauseLookups(now)
 	}
-}
-
-// awaitsCheck reports whether the log has seemed idle in one of the last ten polls before this one.
-func (t *timeline) awaitsCheck(now time.Time, resolution time.Duration) bool {
-	return t.seemedIdleAt < now.UnixMilli() && ageAt(now, t.seemedIdleAt) <= 5*resolution
-}
-
-// dropTimestamps keeps only what evenkeel has seen itself.
-func (t *timeline) dropTimestamps() {
-	t.marks = slices.DeleteFunc(t.marks, func(m mark) bool { return !m.isOwn() })
-	for i := range t.marks {
-		t.marks[i].first = t.marks[i].seen
-	}
-	t.seemedIdleAt = 0
-	t.wasMisdated = true
-}
-
-// contradicts reports whether, according to a lookup, messages are older than observed by
-// the marks. This happens with mirrored messages and with producers whose clock is slow.
-// Using such timestamps would make known ages unknown. The argument earliest is the lower
-// bound for the offset that was found; it is valid if known is true.
-func (t *timeline) contradicts(r TimestampOffset, earliest int64, known bool, resolution time.Duration) bool {
-	written := r.Timestamp.UnixMilli()
-	if !r.Offset.Known() || !known { // the newest message is older than the requested timestamp
-		if len(t.marks) < 2 {
-			return false
-		}
-		earliest = t.marks[len(t.marks)-2].last
-		written = r.Asked.UnixMilli()
-	}
-	return earliest != math.MinInt64 && written < earliest-resolution.Milliseconds()
 }
 
 // setLastWriteBefore records that all messages up to the last known end were written before

@@ -80,7 +80,7 @@ func (l *logs) thin() {
 // dropParked removes the marks between the offsets of the parked groups and those of all others. It keeps the marks up
 // to the first that evenkeel has seen itself, and the last two. A log in which a lookup has ever failed keeps all.
 func (l *log) dropParked() {
-	if l.lookupsPausedUntil != 0 {
+	if l.hasFailedLookups {
 		return
 	}
 	from := l.indexAbove(l.parked)

@@ -36,8 +36,11 @@ type timeline struct {
 	lostEnd int64
 	// isTested is true if a lookup could be compared with evenkeel's own marks, or has failed.
 	isTested bool
-	// wasMisdated is true in the poll that has dropped the marks from wrong timestamps.
+	// hasFailedLookups is true if the timestamps have ever been missing, implausible or skewed.
+	hasFailedLookups bool
+	// wasMisdated is true in a poll that has widened the marks from wrong timestamps.
 	wasMisdated bool
+	skew        skew
 	// seemedIdleAt is when a lookup found no recent message, or 0. A busy log with old timestamps looks the same, so
 	// another lookup checks that if the log grows soon afterwards.
 	seemedIdleAt int64
@@ -130,6 +133,7 @@ func (t *timeline) prune() {
 	if i := t.indexAbove(t.needed); i > 1 {
 		t.marks = slices.Delete(t.marks, 0, i-1)
 	}
+	t.forgetSkew()
 }
 
 func (t *timeline) indexAbove(offset int64) int {
