@@ -16,6 +16,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/evaluate/analysis/lag"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/evaluate/analysis"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems/self"
@@ -49,7 +50,7 @@ func (w *Watcher) poll(ctx context.Context, trigger cluster.Trigger) (s *cluster
 	if w.analysis == nil {
 		w.startAnalysis()
 	}
-	reading := w.reader.Read(ctx, trigger, w.analysis.Lookups())
+	reading := w.reader.Read(ctx, trigger, lag.WithNextPoll(w.analysis.Lookups()))
 	if ctx.Err() != nil {
 		return nil, false // canceled: the reading is incomplete
 	}

@@ -46,6 +46,8 @@ type backlogTest struct {
 	// rounds limits the lookups per partition and poll, and asked counts all of them.
 	rounds int
 	asked  int
+	// keepsPolling is true for a server, and false for a command.
+	keepsPolling bool
 }
 
 // newBacklogTest fills the topic. Bursts last for a minute or two, come about every ten minutes, and contain 98% of
@@ -123,7 +125,9 @@ func (b *backlogTest) poll() []cluster.Group {
 	s := clustertest.NewSnapshot(b.now.Sub(clustertest.T0), clustertest.Metadata(topic))
 	s.Outcomes[cluster.SourceOffsets] = cluster.Outcome{Started: b.now.Add(-100 * time.Millisecond), Finished: b.now}
 	s.Groups = cluster.NewResult(&cluster.Groups{Groups: groups})
-	found := runSearches(b.tracker, s, b.rounds, func(id int32, at time.Time) (r TimestampOffset) {
+	lookups := b.tracker.Lookups()
+	lookups.hasNextPoll = b.keepsPolling
+	found := runSearches(lookups, s, b.rounds, func(id int32, at time.Time) (r TimestampOffset) {
 		if log := &b.logs[id]; log.end(at.Add(-1)) < log.end(b.now) {
 			r.Offset = cluster.OffsetAt(log.end(at.Add(-1)))
 			r.Timestamp = log.times[r.Offset.Int()]

@@ -19,6 +19,14 @@ type OffsetLookups struct {
 
 	// tracker knows which ages are missing; see [Searches]. It may be nil.
 	tracker *Tracker
+	// hasNextPoll is true if another poll will follow, so that a search may wait for it.
+	hasNextPoll bool
+}
+
+// WithNextPoll returns the lookups of a process that keeps polling.
+func WithNextPoll(lookups OffsetLookups) OffsetLookups {
+	lookups.hasNextPoll = true
+	return lookups
 }
 
 // put sets a value in a map that may still be nil, and returns the map.
@@ -77,7 +85,8 @@ func (t *timeline) nextLookup(offset int64, now time.Time, resolution time.Durat
 	case t.skew.isUnconfirmed && len(t.marks) > 1:
 		return time.UnixMilli(t.marks[len(t.marks)-2].last - t.skew.millis), true
 	case earliest == math.MinInt64 && latest > recently:
-		// Most groups keep up, and one lookup shows that.
+		// One lookup is enough for a group that keeps up. It reads only the newest segment, but the first lookup after the
+		// broker's start opens the time index of every older one.
 		return time.UnixMilli(recently - t.skew.millis), true
 	case earliest == math.MinInt64:
 		return oldestMessage, true

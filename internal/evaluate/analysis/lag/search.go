@@ -7,6 +7,9 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
+// maxWaitingShare is the inverse of the share of a log that a group may have left to read, if it is assumed to keep up.
+const maxWaitingShare = 100
+
 // Search finds out when some messages of one log were written. Kafka allows one timestamp per partition in a request, so
 // the caller alternates between Next and Add.
 //
@@ -41,8 +44,14 @@ func Searches(lookups OffsetLookups, s *cluster.Snapshot) map[string]map[int32]*
 	if groups, ok := s.Groups.Get(); ok && lookups.tracker != nil {
 		for g := range cluster.AllGroups(groups) {
 			for i := range g.Topics {
-				plan.addUnread(&g.Topics[i])
+				plan.addUnread(&g.Topics[i], lookups.hasNextPoll && g.Members > 0)
 			}
+		}
+	}
+	// A log that is searched anyway has nothing to gain from waiting.
+	for _, m := range plan.waiting {
+		if search := plan.searches[m.Topic][m.Partition]; search != nil {
+			search.offsets = append(search.offsets, m.offset)
 		}
 	}
 	for name, partitions := range lookups.Since {
@@ -62,10 +71,13 @@ type searchPlan struct {
 	metadata *cluster.TopicMetadata
 	read     cluster.Outcome
 	searches map[string]map[int32]*Search
+	// waiting contains the messages that their groups will probably have read by the next poll.
+	waiting []unreadMessage
 }
 
-// addUnread adds the oldest unread message in each partition of a topic, unless its age is known.
-func (plan *searchPlan) addUnread(offsets *cluster.GroupOffsets) {
+// addUnread adds the oldest unread message in each partition of a topic, unless its age is known. If mayWait is true,
+// it leaves out those that the group is about to read.
+func (plan *searchPlan) addUnread(offsets *cluster.GroupOffsets, mayWait bool) {
 	topic := plan.metadata.Topic(offsets.Topic)
 	if !topic.IsMonitored() {
 		return
@@ -81,6 +93,10 @@ func (plan *searchPlan) addUnread(offsets *cluster.GroupOffsets) {
 		if next >= p.End.Int() {
 			continue
 		}
+		if mayWait && plan.mayKeepUp(p, &logs[p.ID].timeline, next) {
+			plan.waiting = append(plan.waiting, unreadMessage{cluster.NameOf(topic, p), next})
+			continue
+		}
 		plan.add(topic, p, &logs[p.ID].timeline, next)
 		plan.checkTimestamps(topic, p, &logs[p.ID].timeline, next)
 		// The age of the newest record shows whether one aborted transaction may have written all unread ones.
@@ -88,6 +104,19 @@ func (plan *searchPlan) addUnread(offsets *cluster.GroupOffsets) {
 			plan.add(topic, p, &logs[p.ID].timeline, p.End.Int()-1)
 		}
 	}
+}
+
+// mayKeepUp reports whether a new message is near the end of a log that the last poll has not read, as after a restart of
+// evenkeel or the broker. A group that keeps up then needs no lookup: in the next poll, it waits only for messages that
+// evenkeel has seen arrive.
+func (plan *searchPlan) mayKeepUp(p *cluster.Partition, log *timeline, offset int64) bool {
+	if !plan.lastRead.IsZero() && log.lastSeen() >= plan.lastRead.UnixMilli() {
+		return false
+	}
+	if _, _, wasSeen := log.writeTimeBounds(offset); wasSeen {
+		return false
+	}
+	return p.End.Int()-offset <= (p.End.Int()-p.Start.Int())/maxWaitingShare
 }
 
 func (plan *searchPlan) add(topic *cluster.Topic, p *cluster.Partition, log *timeline, offset int64) {

@@ -12,8 +12,8 @@ import (
 const testRounds = 50
 
 // runSearches does the reader's part of a search.
-func runSearches(t *Tracker, s *cluster.Snapshot, rounds int, answer func(partition int32, at time.Time) TimestampOffset) (found []TimestampOffset) {
-	for topic, searches := range Searches(t.Lookups(), s) {
+func runSearches(lookups OffsetLookups, s *cluster.Snapshot, rounds int, answer func(int32, time.Time) TimestampOffset) (found []TimestampOffset) {
+	for topic, searches := range Searches(lookups, s) {
 		for id, search := range searches {
 			for range rounds {
 				at, needed := search.Next()
@@ -51,6 +51,54 @@ func TestGroupThatKeepsUpTakesOneLookup(t *testing.T) {
 	clustertest.Equal(t, "lag in the first poll", f.poll().LagTime.Duration().Round(5*time.Second), 5*time.Second)
 	f.polls(2*maxMarks, nil)
 	clustertest.Equal(t, "lookups", f.asked, 1)
+}
+
+// The first lookup after a broker's start opens the index of every segment.
+func TestSearchWaitsForAGroupThatKeepsUp(t *testing.T) {
+	for name, c := range map[string]struct {
+		behind  time.Duration
+		members int
+		// between is added to the time between two polls, and gap is how long the cluster is unreadable after the second.
+		between, gap     time.Duration
+		lookups, missing int
+	}{
+		"keeps up":         {behind: 5 * time.Second, members: 1, missing: 1},
+		"broker restarts":  {behind: 5 * time.Second, members: 1, gap: 2 * time.Minute, missing: 2},
+		"slow polls":       {behind: 5 * time.Second, members: 1, between: time.Minute, lookups: 3, missing: 1},
+		"no members":       {behind: 5 * time.Second, lookups: 1},
+		"a little behind":  {behind: 25 * time.Second, members: 1, lookups: 1, missing: 1},
+		"far from the end": {behind: 20 * time.Minute, members: 1, lookups: 4},
+	} {
+		f := newTrackerTest(t)
+		f.keepsPolling = true
+		f.group.Members = c.members
+		log := steady(f.now.Add(-time.Hour), 10_000, time.Second)
+		f.serve(log)
+		f.beforePoll = func() {
+			f.end(0, log.end(f.now))
+			f.commits[0] = log.end(f.now.Add(-c.behind))
+		}
+		missing := 0
+		for i := range 4 {
+			if i == 2 && c.gap > 0 {
+				f.now = f.now.Add(c.gap)
+				f.tracker.Observe(clustertest.Unreadable(f.now.Sub(clustertest.T0)-interval, cluster.ErrDepends), nil)
+			}
+			if !f.poll().LagTime.Known() {
+				missing++
+			}
+			f.now = f.now.Add(c.between)
+		}
+		clustertest.Equal(t, name+": lookups", f.asked, c.lookups)
+		clustertest.Equal(t, name+": missing values", missing, c.missing)
+	}
+}
+
+func TestNoGroupWaitsInALogThatIsSearched(t *testing.T) {
+	b := newBacklogTest(0, false, slowReader, backlogReader{behind: 20 * time.Second, fetch: 1})
+	b.keepsPolling = true
+	g := b.poll()[1]
+	clustertest.Equal(t, "complete", g.LagTime.Known() && !g.IsLagTimePartial, true)
 }
 
 func TestKnownAgesNeedNoLookups(t *testing.T) {

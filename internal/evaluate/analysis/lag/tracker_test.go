@@ -36,6 +36,8 @@ type trackerTest struct {
 	// lookUp answers the lookups in all partitions, unless it is nil. asked counts them.
 	lookUp func(at time.Time) TimestampOffset
 	asked  int
+	// keepsPolling is true for a server, and false for a command.
+	keepsPolling bool
 }
 
 func newTrackerTest(t *testing.T) *trackerTest {
@@ -81,7 +83,9 @@ func (f *trackerTest) poll() cluster.Group {
 		s.Groups = cluster.FailedResult[*cluster.Groups](f.failed)
 	}
 	if f.lookUp != nil {
-		f.found = runSearches(f.tracker, s, testRounds, func(_ int32, at time.Time) TimestampOffset { return f.lookUp(at) })
+		lookups := f.tracker.Lookups()
+		lookups.hasNextPoll = f.keepsPolling
+		f.found = runSearches(lookups, s, testRounds, func(_ int32, at time.Time) TimestampOffset { return f.lookUp(at) })
 		f.asked += len(f.found)
 	}
 	f.tracker.Observe(s, f.found)
