@@ -15,6 +15,7 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -435,6 +436,20 @@ func TestElectionsPageSummarizesZooKeeperErrors(t *testing.T) {
 		expect(t, e, "/clusters/a/elections", want...)
 		stop()
 	}
+}
+
+func TestElectionsPageShowsPause(t *testing.T) {
+	e := newExporter(t, `{clusters: [{name: a, kafka: {brokers: ["127.0.0.1:1"]}}]}`, Options{})
+	defer e.closeState()
+	requests := commands.Of(e.currentWatchers()[0].Requests)
+	requests.Restore(commands.State{Paused: &commands.Entry{Since: time.Now(), By: "ann", Reason: "incident"}})
+	expect(t, e, "/clusters/a/elections", "Elections are paused", "by ann: incident")
+
+	// During an outage of the lock, no read removes a pause that has ended.
+	end := time.Now().Add(50 * time.Millisecond)
+	requests.Restore(commands.State{Paused: &commands.Entry{Until: end}})
+	time.Sleep(time.Until(end))
+	expect(t, e, "/clusters/a/elections", "!Elections are paused")
 }
 
 func TestElectionsPageHasNoBlocksInModeOff(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 	"github.com/evenkeel/evenkeel/internal/act/rebalance"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -29,6 +30,8 @@ type electionStatus struct {
 	Broker    *int32 // the one with the highest imbalance
 	// LockError is why this instance elects without the lock.
 	LockError string
+	// Pause is the pause that this instance knows. A standby shows it too, because it may not be shared yet.
+	Pause *commands.Entry
 
 	decision rebalance.Decision
 	balancer cluster.ElectionOutlook
@@ -67,6 +70,9 @@ func (c *current) elections() *electionStatus {
 	status.Decision.Blocked = summarizeBlock(status, c.Snapshot)
 	e := &electionStatus{Rebalance: api.DescribeRebalance(c.watcher, status, c.Now), decision: status.Decision}
 	e.LockError = status.Decision.LockError
+	if commands.IsActive(status.Paused, c.Now) {
+		e.Pause = status.Paused
+	}
 	if c.Snapshot != nil {
 		e.balancer = rebalance.BalancerOutlook(c.Snapshot)
 	}

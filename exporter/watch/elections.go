@@ -61,8 +61,8 @@ func (w *Watcher) useRebalancer() {
 		State: saved.State,
 		Save:  func(s commands.State) error { return saveRequests(func(r *state.Rebalance) { r.State = s }) },
 		file:  file,
-		// Another known instance may have received a pause while this one was stopped.
-		wasOnlyMember: saved.WasOnlyMember && len(saved.State.Instances) < 2,
+
+		wasOnlyMember: saved.WasOnlyMember,
 	}
 	w.lock = useLock(&opts, w.reader, w.Config.Rebalance.LockPath, kept, w.sharesThroughGroup())
 	// Such an instance only joins the group to get the right to run a manual election.

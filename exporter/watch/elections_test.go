@@ -42,7 +42,6 @@ func TestOnlyMemberAfterRestart(t *testing.T) {
 	}{
 		{state.Rebalance{}, false},
 		{state.Rebalance{WasOnlyMember: true}, true},
-		{state.Rebalance{WasOnlyMember: true, State: commands.State{Instances: map[string]commands.Instance{"a": {}, "b": {}}}}, false},
 	} {
 		file, err := state.Open("", log)
 		if err != nil {

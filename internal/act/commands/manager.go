@@ -119,6 +119,7 @@ func cloneEntries(s State) State {
 		Finished:    maps.Clone(s.Finished),
 		Ended:       maps.Clone(s.Ended),
 		Stamps:      maps.Clone(s.Stamps),
+		Instances:   maps.Clone(s.Instances),
 	}
 }
 

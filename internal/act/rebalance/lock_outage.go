@@ -21,7 +21,7 @@ func (r *Runner) lockOutage() error {
 }
 
 // whySkipLock returns nil unless an election does without the lock. Mode auto only does so if it cannot have missed a
-// pause: nobody can use the lock now, and nobody else was using it before.
+// pause: nobody can use the lock now, and this instance knows of no other.
 func (r *Runner) whySkipLock(p Policy) error {
 	// A manual run checks a lock that has failed only between its batches.
 	if p.Manual != nil && p.lockErr != nil {
@@ -31,10 +31,14 @@ func (r *Runner) whySkipLock(p Policy) error {
 	if err == nil || p.Manual != nil {
 		return err
 	}
-	if p.Mode == config.ModeAuto && r.opts.WasOnlyMember() {
-		return err
+	if p.Mode != config.ModeAuto || !r.opts.WasOnlyMember() {
+		return nil
 	}
-	return nil
+	// An instance that has left the group may have returned during the outage, and received a pause.
+	if len(r.requests.Known().Instances) > 1 {
+		return nil
+	}
+	return err
 }
 
 // checkLock returns why a manual election would do without the lock, or nil. It does not acquire the lock.

@@ -68,6 +68,22 @@ func (p *groupPlay) command(c commands.Command) {
 func TestAutoModeDuringLockOutage(t *testing.T) {
 	pause := commands.Command{Action: commands.Pause}
 	outage := func(p *groupPlay) { p.setOutage(io.EOF) }
+	pair := func(age time.Duration) map[string]commands.Instance {
+		seen := time.Now().Add(-age)
+		return map[string]commands.Instance{"a": {Seen: seen}, "b": {Seen: seen}}
+	}
+	outageAfterPair := func(age time.Duration) func(*groupPlay) {
+		return func(p *groupPlay) {
+			_, err := p.requests.Update(p.stage.t.Context(), func(s *commands.State) error {
+				s.Instances = pair(age)
+				return nil
+			})
+			if err != nil {
+				p.stage.t.Error(err)
+			}
+			outage(p)
+		}
+	}
 	for name, c := range map[string]struct {
 		isOnlyMember bool
 		play         func(*groupPlay)
@@ -77,6 +93,12 @@ func TestAutoModeDuringLockOutage(t *testing.T) {
 		"several members": {false, outage, NotLeader},
 		"several members, and the group can be read": {false, func(p *groupPlay) { p.isOffline.Store(true) }, NotLeader},
 		"cut off from a group that works":            {true, func(p *groupPlay) { p.group.setBroken(io.EOF) }, NotLeader},
+		"another instance has left":                  {true, outageAfterPair(time.Hour), NotLeader},
+		"another instance left over a week ago":      {true, outageAfterPair(8 * 24 * time.Hour), ""},
+		"another instance in the state file": {true, func(p *groupPlay) {
+			outage(p)
+			p.requests.Restore(commands.State{Instances: pair(time.Hour)})
+		}, NotLeader},
 		"paused before": {true, func(p *groupPlay) {
 			p.command(pause)
 			outage(p)
