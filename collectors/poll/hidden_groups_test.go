@@ -67,7 +67,8 @@ func TestVanishedGroupNeedsAnAnswer(t *testing.T) {
 		if s := p.pollEachMinute(t, 3); cluster.MissingGroups(s)("g") || len(s.Outcomes[cluster.SourceGroups].Faults) != 1 {
 			t.Errorf("without an answer, got the faults %v", s.Outcomes[cluster.SourceGroups].Faults)
 		}
-		delete(f.fail, "describe 1 [g]")
+		clear(f.fail)
+		f.described = map[string]kafka.DescribedGroup{"0 g": {State: "Dead"}, "1 g": {State: "Dead"}}
 		if s := p.pollEachMinute(t, 2); !cluster.MissingGroups(s)("g") || hasGroupDenial(s) {
 			t.Errorf("the group is not deleted, the problems are %v", s.Problems)
 		}

@@ -43,7 +43,11 @@ func (s *Snapshot) Verdict() Verdict {
 			return Critical
 		}
 		if p.Severity != SeverityInfo {
-			worst = Warning
+			worst = worst.Worse(Warning)
+		}
+		// A group has not caught up just because its coordinator is moving or unavailable.
+		if p.Severity == SeverityCritical && p.Key.Kind == KindGroup {
+			worst = Critical
 		}
 	}
 	if !s.IsStatusKnown() {

@@ -108,22 +108,31 @@ func (h *hiddenGroups) checkVanished(ctx context.Context, r *round.Round, groups
 		err = nil
 	}
 	for _, name := range names {
-		switch {
-		case err != nil:
+		if err != nil {
 			groups.Unread[name] = err
-		case kafka.IsUnauthorized(described[name].Err):
-			h.expected[name].denial = described[name].Err
-			h.expected[name].due = r.Started.Add(round.ACLCheckInterval)
-		default:
-			delete(h.expected, name)
-			h.lastDeleted = name
+			continue
 		}
+		h.record(r.Started, name, described[name])
 	}
 	// The failures that have left no broker to ask are reported already.
 	if errors.Is(err, cluster.ErrDepends) {
 		return nil
 	}
 	return err
+}
+
+// record notes whether a vanished group is hidden or deleted, according to a broker's description.
+func (h *hiddenGroups) record(now time.Time, name string, d kafka.DescribedGroup) {
+	g := h.expected[name]
+	switch {
+	case g == nil:
+	case kafka.IsUnauthorized(d.Err):
+		g.denial = d.Err
+		g.due = now.Add(round.ACLCheckInterval)
+	default:
+		delete(h.expected, name)
+		h.lastDeleted = name
+	}
 }
 
 // addDenied adds the hidden groups to the unread ones, and returns the denial of the first.
