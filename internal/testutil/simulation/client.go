@@ -192,6 +192,7 @@ func request[T any](ctx context.Context, c *client, n kafka.Node, kind Request, 
 		if err != nil {
 			return none, err
 		}
+		c.record(kind)
 		if c.HasFailure(b, kind) {
 			return none, c.Failures[kind].Err
 		}
@@ -200,6 +201,16 @@ func request[T any](ctx context.Context, c *client, n kafka.Node, kind Request, 
 		}
 		return answer(b)
 	})
+}
+
+// ListStableOffsets is how [Cluster.Sent] records a ListOffsets request for last stable offsets.
+const ListStableOffsets Request = "ListStableOffsets"
+
+// record adds a request to Sent, whose topics are sorted and have no duplicates.
+func (c *Cluster) record(kind Request, topics ...string) {
+	if c.Sent != nil {
+		c.Sent[kind] = slices.Compact(slices.Sorted(slices.Values(append(c.Sent[kind], topics...))))
+	}
 }
 
 // deny returns the error of a denied request. Brokers leave it to the KRaft controller to deny what they forward.

@@ -3,6 +3,7 @@ package simulation
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -41,6 +42,10 @@ func (c *client) CheckTopicACL(ctx context.Context, n kafka.Node, topic string) 
 
 func (c *client) ListOffsets(ctx context.Context, n kafka.Node, position kafka.Position, requested map[string][]int32) (kafka.LogOffsets, error) {
 	return request(ctx, c, n, ListOffsets, func(b *Broker) (kafka.LogOffsets, error) {
+		c.record(ListOffsets, slices.Collect(maps.Keys(requested))...)
+		if position == kafka.LastStable {
+			c.record(ListStableOffsets)
+		}
 		response := kafka.LogOffsets{Offsets: map[string][]cluster.Offset{}}
 		epochs := map[string][]int32{}
 		if position == kafka.Latest && !cluster.OlderRelease(b.Identity.Release, "2.1") {
@@ -116,6 +121,7 @@ func (l *Log) offset(position kafka.Position) int64 {
 
 func (c *client) OffsetsSince(ctx context.Context, n kafka.Node, requested map[string]map[int32]time.Time) (kafka.Offsets, error) {
 	return request(ctx, c, n, ListTimestamps, func(b *Broker) (kafka.Offsets, error) {
+		c.record(ListTimestamps, slices.Collect(maps.Keys(requested))...)
 		response := kafka.Offsets{}
 		for topic, partitions := range requested {
 			for id, since := range partitions {

@@ -241,6 +241,7 @@ func (c *client) TopicConfigs(
 ) (map[string]map[string]string, map[string]error, error) {
 	refused := map[string]error{}
 	settings, err := request(ctx, c, n, DescribeConfigs, func(b *Broker) (map[string]map[string]string, error) {
+		c.record(DescribeConfigs, topics...)
 		// A broker checks the ACLs before it reads ZooKeeper.
 		isAllowed := func(name string) bool { return !c.Denies("config", name) }
 		if c.lacksZooKeeper(b) && slices.ContainsFunc(topics, isAllowed) {

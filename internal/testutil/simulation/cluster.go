@@ -70,6 +70,8 @@ type Cluster struct {
 	ACLs     ACLs
 	// Denied contains what ACLs keep from evenkeel.
 	Denied map[Resource]bool
+	// Sent records the kinds of requests to brokers unless it is nil. Those for offsets and configs have their topics.
+	Sent map[Request][]string
 	// ElectionRequested is when a client last tried to elect leaders.
 	ElectionRequested time.Time
 	// WriteContinued is when the controller last changed a partition for a write that had timed out.
