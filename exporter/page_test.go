@@ -573,6 +573,28 @@ func TestPageShowsTimeLagOfLateGroup(t *testing.T) {
 	}
 }
 
+func TestPageShowsSearchForAges(t *testing.T) {
+	for _, c := range []struct {
+		isSearching, isPartial bool
+		committed              int64
+		age                    cluster.Age
+		prefix                 string
+	}{
+		{isSearching: true, committed: 93},
+		{isSearching: true, committed: 93, age: cluster.AgeOf(time.Hour), isPartial: true},
+		{isSearching: true, committed: 93, age: cluster.AgeOf(time.Hour), prefix: "!"},
+		{isSearching: true, committed: 100, prefix: "!"},
+		{committed: 93, prefix: "!"},
+	} {
+		s := snapshottest.Groups(cluster.Group{Name: "g", Topics: snapshottest.Committed(c.committed), LagTime: c.age, IsLagTimePartial: c.isPartial})
+		s.IsSearchingAges = c.isSearching
+		e := newExporter(t, twoClusters, Options{})
+		e.watchers[0].Handle(poll.Result{Snapshot: s})
+		expect(t, e, "/clusters/a/groups", c.prefix+"(searching)")
+		expect(t, e, "/clusters/a/groups/g", c.prefix+"still looking up")
+	}
+}
+
 func TestPageShowsUnusedTopics(t *testing.T) {
 	type scene struct {
 		*cluster.Snapshot

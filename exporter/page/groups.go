@@ -23,6 +23,8 @@ type groupRow struct {
 	Class       string // of its status
 	hasProblem  bool
 	Chart       *chart // lag of the last hour; only set for rows that are shown
+	// AwaitsAge is true if an age is missing, and the search for ages continues in the next poll.
+	AwaitsAge bool
 }
 
 // groupRows returns the groups: those with problems, then active ones, then unused ones.
@@ -40,6 +42,8 @@ func groupRows(s *cluster.Snapshot) []groupRow {
 	for i, g := range slices.Concat(summaries, api.SummarizeOldGroups(s, groups)) {
 		severity, hasProblem := severities[cluster.GroupKey(g.Group)]
 		row := groupRow{GroupSummary: g, InZooKeeper: i >= len(summaries), Class: severityClasses[severity], hasProblem: hasProblem}
+		lacksAge := g.MaxLagSeconds == nil || g.MaxLagIsPartial
+		row.AwaitsAge = s.IsSearchingAges && g.HasLag() && lacksAge
 		switch {
 		case row.InZooKeeper && cluster.FindGroup(groups.InZooKeeper, g.Group) == nil:
 			row.Class = classUnknown

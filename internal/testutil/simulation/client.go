@@ -213,6 +213,31 @@ func (c *Cluster) record(kind Request, topics ...string) {
 	}
 }
 
+// costlyRequest is a request whose response is delayed by the time that answer adds to work.
+func costlyRequest[T any](
+	ctx context.Context,
+	c *client,
+	n kafka.Node,
+	kind Request,
+	answer func(b *Broker, work *time.Duration) (T, error),
+) (T, error) {
+	var work time.Duration
+	response, err := request(ctx, c, n, kind, func(b *Broker) (T, error) {
+		response, err := answer(b, &work)
+		c.LongestWork = max(c.LongestWork, work)
+		return response, err
+	})
+	if work == 0 {
+		return response, err
+	}
+	select {
+	case <-time.After(work):
+		return response, err
+	case <-ctx.Done():
+		return *new(T), fmt.Errorf("%s: %w", n, ctx.Err())
+	}
+}
+
 // deny returns the error of a denied request. Brokers leave it to the KRaft controller to deny what they forward.
 func (c *Cluster) deny(kind Request) error {
 	isForwarded := c.Controllers.Exists() && kind != DescribeLogDirs

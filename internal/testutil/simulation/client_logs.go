@@ -120,7 +120,7 @@ func (l *Log) offset(position kafka.Position) int64 {
 }
 
 func (c *client) OffsetsSince(ctx context.Context, n kafka.Node, requested map[string]map[int32]time.Time) (kafka.Offsets, error) {
-	return request(ctx, c, n, ListTimestamps, func(b *Broker) (kafka.Offsets, error) {
+	return costlyRequest(ctx, c, n, ListTimestamps, func(b *Broker, work *time.Duration) (kafka.Offsets, error) {
 		c.record(ListTimestamps, slices.Collect(maps.Keys(requested))...)
 		response := kafka.Offsets{}
 		for topic, partitions := range requested {
@@ -131,6 +131,9 @@ func (c *client) OffsetsSince(ctx context.Context, n kafka.Node, requested map[s
 					continue
 				}
 				put(response, topic, id, p.firstSince(since))
+				if response[topic][id].Offset.Known() {
+					*work += c.Topics[topic].LookupTime
+				}
 			}
 		}
 		return response, nil

@@ -240,7 +240,7 @@ func (c *client) TopicConfigs(
 	_ ...string,
 ) (map[string]map[string]string, map[string]error, error) {
 	refused := map[string]error{}
-	settings, err := request(ctx, c, n, DescribeConfigs, func(b *Broker) (map[string]map[string]string, error) {
+	settings, err := costlyRequest(ctx, c, n, DescribeConfigs, func(b *Broker, work *time.Duration) (map[string]map[string]string, error) {
 		c.record(DescribeConfigs, topics...)
 		// A broker checks the ACLs before it reads ZooKeeper.
 		isAllowed := func(name string) bool { return !c.Denies("config", name) }
@@ -250,6 +250,7 @@ func (c *client) TopicConfigs(
 		}
 		all := c.topicSettings(topics)
 		for name, values := range all {
+			*work += c.Topics[name].ConfigTime
 			if c.Denies("config", name) {
 				delete(all, name)
 				refused[name] = sarama.ErrTopicAuthorizationFailed

@@ -64,7 +64,10 @@ type Cluster struct {
 	// ReportsLagTime is true if the broker configs contain replica.lag.time.max.ms.
 	ReportsLagTime bool
 	// Latency is how long a response takes. The cluster may change meanwhile.
-	Latency  time.Duration
+	Latency time.Duration
+	// LongestWork is the most time that a broker has spent on one request. A test may reset it.
+	LongestWork time.Duration
+
 	Network  Network
 	Failures map[Request]Failure
 	ACLs     ACLs

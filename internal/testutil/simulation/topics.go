@@ -22,6 +22,10 @@ type Topic struct {
 	MinISR int
 	// InheritsMinISR is true if brokers report MinISR as their default.
 	InheritsMinISR bool
+	// LookupTime is how long a broker needs for a lookup by timestamp that finds a message.
+	LookupTime time.Duration
+	// ConfigTime is how long a broker needs to read the configs.
+	ConfigTime time.Duration
 	// Retention is 0 if messages are kept for ever.
 	Retention time.Duration
 	// RetentionBytes limits the size of each partition, unless it is 0.

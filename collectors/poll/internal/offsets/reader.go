@@ -14,8 +14,8 @@ type Reader struct {
 	// transactionsScanned is the start of the last poll that has looked for open transactions.
 	transactionsScanned time.Time
 
-	// failedLookups has a *retry.Backoff for each leader.
-	failedLookups sync.Map
+	// leaderLimits has a *leaderLimits for each leader.
+	leaderLimits  sync.Map
 	stalls        replication.StallDetector
 	logEndSupport map[int32]logEndSupport
 	firstLogEnds  time.Time
