@@ -110,7 +110,7 @@ clusters:
 		says   string
 	}{
 		{"?cluster=a", http.StatusOK, "neither ZooKeeper nor a state_file"},
-		{"?cluster=a", http.StatusOK, "not shared with other instances"},
+		{"?cluster=a", http.StatusOK, "--state.share"},
 		{"", http.StatusBadRequest, "missing query parameter: cluster"},
 	} {
 		if res, text := fetch(t, e, "POST", "/-/rebalance/pause"+c.path); res.StatusCode != c.status || !strings.Contains(text, c.says) {

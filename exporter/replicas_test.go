@@ -158,7 +158,7 @@ func TestAnswersNameTheirInstance(t *testing.T) {
 		for _, opts := range []report.CheckOptions{{}, {JSON: true}, {RestartNodes: broker1}, {RestartNodes: broker1, JSON: true}} {
 			snapshottest.Contains(s.T, runCheck(s.T, s.cfg, opts), name)
 		}
-		s.hold(time.Hour, "instance "+name, "not shared", "lock_path")
+		s.hold(time.Hour, "instance "+name, "!not shared", "lock_path")
 		if got, _ := fetch(s.T, s.instance, http.MethodGet, "/api/v1/clusters"); got.Header.Get("Evenkeel-Instance") != name {
 			s.Error(got.Header)
 		}

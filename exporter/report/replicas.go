@@ -14,6 +14,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/elections"
 	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/act/commands"
 )
 
 // One URL may lead to several replicas. A command finds them by asking repeatedly, and then treats them as if each had a
@@ -95,10 +96,24 @@ func (s *Server) isRecipient(r *http.Request) bool {
 
 // Signature returns the end of a command's result, which names the instance and says if no other one will learn of it.
 func Signature(watcher *watch.Watcher) string {
-	if _, err := watch.SharedStore(watcher); err != nil {
-		return fmt.Sprintf(" (instance %s; not shared with other instances, because %s)", elections.ProcessName(), err)
+	_, err := watch.SharedStore(watcher)
+	return fmt.Sprintf(" (instance %s%s)", elections.ProcessName(), sharingNote(err))
+}
+
+// sharingNote explains an error of [watch.SharedStore]. The manual tells operators to stop a rolling restart at the words
+// "not shared", so they only appear if the instance was told to share its state and cannot.
+func sharingNote(err error) string {
+	const alone = "; stored on this instance only, which is fine for a single instance; several instances need "
+	switch {
+	case err == nil:
+		return ""
+	case errors.Is(err, commands.ErrNoStateShare):
+		return alone + "--state.share"
+	case errors.Is(err, commands.ErrNoLockPath):
+		return alone + "a rebalance.lock_path"
+	default:
+		return "; warning: not shared with other instances, because " + err.Error()
 	}
-	return fmt.Sprintf(" (instance %s)", elections.ProcessName())
 }
 
 func writeInstance(out io.Writer, name string) {

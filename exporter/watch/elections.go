@@ -107,11 +107,11 @@ func SharedStore(w *Watcher) (string, error) {
 	group, isGroup := w.lock.(*kafka.GroupLock)
 	switch {
 	case path == "":
-		return "", errors.New("its rebalance.lock_path is empty")
+		return "", commands.ErrNoLockPath
 	case w.Config.ZooKeeper != nil:
 		return "znode " + path, nil
 	case !isGroup, !w.sharesThroughGroup():
-		return "", errors.New("it runs without --state.share")
+		return "", commands.ErrNoStateShare
 	}
 	if err := kafka.Refusal(group); err != nil {
 		return "", fmt.Errorf("--state.share has no effect while %w", err)

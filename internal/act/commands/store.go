@@ -11,6 +11,12 @@ import (
 	"github.com/evenkeel/evenkeel/internal/read/zookeeper"
 )
 
+// These errors say that an instance is not configured to share its state. For a single instance, nothing is missing.
+var (
+	ErrNoLockPath   = errors.New("its rebalance.lock_path is empty")
+	ErrNoStateShare = errors.New("it runs without --state.share")
+)
+
 // VersionedData is data with a version, such as a znode. It is safe for concurrent use.
 type VersionedData interface {
 	// Load returns a negative version if nothing was stored yet.

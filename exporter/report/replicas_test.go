@@ -1,0 +1,28 @@
+package report
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/evenkeel/evenkeel/internal/act/commands"
+)
+
+// The manual tells operators to stop a rolling restart if a command prints "not shared".
+func TestOnlyFailedSharingIsCalledNotShared(t *testing.T) {
+	for _, c := range []struct {
+		err        error
+		names      string
+		isAFailure bool
+	}{
+		{err: nil},
+		{err: commands.ErrNoStateShare, names: "--state.share"},
+		{err: commands.ErrNoLockPath, names: "rebalance.lock_path"},
+		{err: errors.New("GROUP_AUTHORIZATION_FAILED"), names: "GROUP_AUTHORIZATION_FAILED", isAFailure: true},
+	} {
+		note := sharingNote(c.err)
+		if strings.Contains(note, "not shared") != c.isAFailure || !strings.Contains(note, c.names) {
+			t.Errorf("%v: got %q", c.err, note)
+		}
+	}
+}
