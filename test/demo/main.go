@@ -95,7 +95,9 @@ func demo(ctx context.Context, kafka, address string, story bool, r *receiver) (
 		if err := play(ctx, program, steps, enter); err != nil {
 			return err
 		}
-		fmt.Printf("\nevenkeel sent this notification:\n\n%s", r.lagging.Load())
+		if err := r.showNotification(); err != nil {
+			return err
+		}
 		if err := program.showHistory(ctx); err != nil {
 			return err
 		}
@@ -161,7 +163,7 @@ func stopWithin(stop func(context.Context) error) {
 
 func printInfo(c *testbed.Cluster, w *evenkeel, took time.Duration) {
 	fmt.Printf("\nReady after %.0f s. A producer and the consumer group %q use the topic %q.\n\n", took.Seconds(), activeGroup, topic)
-	fmt.Printf("    page     %s/\n    metrics  %s/metrics\n    log      %s\n\n", w.url, w.url, w.logFile)
+	fmt.Printf("    status page  %s/\n    metrics      %s/metrics\n    log          %s\n\n", w.url, w.url, w.logFile)
 	for _, s := range slices.Concat(c.ZooKeepers(), c.Controllers(), c.Brokers()) {
 		fmt.Printf("    %-18s %-17s pid %d\n", s.Name(), s.Addr(), s.PID())
 	}

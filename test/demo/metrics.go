@@ -28,7 +28,7 @@ var signalMetrics = []signalMetric{
 	{name: "kafka_broker_leader_imbalance_ratio"},
 	{name: "kafka_consumergroup_lag_sum", isLag: true},
 	{name: "kafka_consumergroupzookeeper_lag_zookeeper", isLag: true},
-	{name: "kafka_consumergroup_max_lag_seconds", isLag: true},
+	{name: "kafka_consumergroup_active_lag_seconds", isLag: true},
 }
 
 // scrape returns the lines of /metrics.

@@ -27,3 +27,15 @@ func TestAlertForUnusedGroupEndsDemo(t *testing.T) {
 		t.Error("the demo continues after an alert for the unused group")
 	}
 }
+
+func TestNotificationUsesShippedTemplate(t *testing.T) {
+	got, err := notification("../../"+templateFile, &alert{Annotations: map[string]string{
+		"summary": "Group a is lagging",
+		"problem": "Group a has stopped",
+		"action":  "Start it.",
+	}})
+	want := "[FIRING] Group a is lagging\nGroup a has stopped\nDo: Start it."
+	if err != nil || got != want {
+		t.Errorf("got %q and error %v, want %q", got, err, want)
+	}
+}
