@@ -97,13 +97,16 @@ func row(a alert.Alert) string {
 		severity = map[string]string{
 			"broker":        "depends on the space and time left",
 			"consumergroup": "set by the objective",
-			"failure":       "[that of the failure's own alert](#a-second-failure), as is the delay",
+			"failure":       "[same as the alert that it stands for](#a-second-failure)",
 			"topic":         "set by the objective",
 		}[a.Label]
 	}
 	after := ""
 	if a.After > 0 {
 		after = model.Duration(a.After).String()
+	}
+	if a.Label == "failure" {
+		after = "same as that alert"
 	}
 	note := map[string]string{"EvenkeelAbsent": ", only in Prometheus", "EvenkeelWatchdog": ", only without Prometheus"}[a.Name]
 	if a.Disabled {
