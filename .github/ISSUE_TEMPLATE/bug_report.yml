@@ -27,6 +27,11 @@ body:
       description: The output of `evenkeel check --output=json`. Run it with `--url` or on evenkeel's host, if possible while the bug shows.
       render: json
   - type: textarea
+    id: incident
+    attributes:
+      label: Incident
+      description: For a false, late or missing alert, the notification and the output of `evenkeel history ID`. `evenkeel history --at=03:00` shows the ID.
+  - type: textarea
     id: log
     attributes:
       label: Log
