@@ -47,7 +47,7 @@ type Filter struct {
 type List struct {
 	// Incidents holds the incidents, the newest first. Each has at most ten groups, topics and alerts.
 	Incidents []Summary `json:"incidents"`
-	// Next is the value of `before` for the next page. It is omitted on the last page.
+	// Next is the value of `before` that continues the list. It is omitted at the end of the list.
 	Next string `json:"next,omitempty"`
 	// RecordedSince is the first poll of the record, or 30 days ago if that is later.
 	RecordedSince time.Time `json:"recorded_since,omitzero"`
