@@ -73,7 +73,7 @@ var HealthKinds = detect.Table{
 		Alerts: detect.Alerts{alert.BrokerNotReady},
 		Inhibitions: []detect.Inhibition{
 			{When: isOutOfService, AsPart: true},
-			{By: detect.Alerts{alert.UnderMinISR, alert.NoController}, When: waitsForFollowers, OnlyNew: true},
+			{By: detect.Alerts{alert.UnderMinISR, alert.NoController, alert.ZooKeeperQuorumLost}, When: waitsForFollowers, OnlyNew: true},
 		},
 		Forbids: &detect.Prohibition{Always: cluster.ForbidLeading},
 	},
