@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -15,6 +16,10 @@ import (
 // them, and neither returns an error. A group that leaves the lists therefore only counts as deleted once its coordinator
 // has confirmed that.
 
+// maxMoveTime is how long the leader of a group's partition may deny being its coordinator. After that, the brokers map
+// the group to another partition, as they do until their restart if the offsets topic has been given more partitions.
+const maxMoveTime = 2 * time.Minute
+
 // listings contains the groups that brokers have listed and that are not known to be deleted. It includes those of other
 // shards, because they count for the patterns of objectives and owners.
 type listings map[string]listing
@@ -23,6 +28,8 @@ type listing struct {
 	coordinator int32
 	// poll is the number of the last poll that has listed the group.
 	poll int
+	// deniedSince is when the coordinator first said that it is not the coordinator, or zero.
+	deniedSince time.Time
 }
 
 // observe remembers the groups that the coordinators have listed.
@@ -63,7 +70,9 @@ func (l listings) vanished(r *round.Round) map[int32]vanishedGroups {
 		v.hasMoved = v.hasMoved || coordinator != last.coordinator
 		all[coordinator] = v
 
-		l[name] = listing{coordinator: coordinator, poll: last.poll}
+		if coordinator != last.coordinator {
+			l[name] = listing{coordinator: coordinator, poll: last.poll}
+		}
 		unlistedFor := time.Duration(r.Number-last.poll) * r.Config.Poll.Interval
 		// Without the leaders, the next poll would not know whom to ask.
 		if !knowsLeaders || unlistedFor > maxUnseen {
@@ -119,7 +128,8 @@ func (p *Reader) findMoving(ctx context.Context, r *round.Round, coordinators []
 		}
 		for _, name := range vanished[n.ID].names {
 			d := answers[i][name]
-			if all[i].mayBeMoving(d) {
+			deniedFor := p.listings.recordDenial(r.Started, name, d)
+			if all[i].mayBeMoving(d) && deniedFor < maxMoveTime {
 				all[i].incomplete = true
 				continue
 			}
@@ -127,6 +137,17 @@ func (p *Reader) findMoving(ctx context.Context, r *round.Round, coordinators []
 			p.hidden.record(r.Started, name, d)
 		}
 	}
+}
+
+// recordDenial returns for how long a broker has answered that it is not the coordinator of a group.
+func (l listings) recordDenial(now time.Time, name string, d kafka.DescribedGroup) time.Duration {
+	g, isKnown := l[name]
+	if !isKnown || !errors.Is(d.Err, kafka.ErrNotCoordinator) {
+		return 0
+	}
+	g.deniedSince = cmp.Or(g.deniedSince, now)
+	l[name] = g
+	return now.Sub(g.deniedSince)
 }
 
 // mayBeMoving reports whether the description of a group that the broker has not listed shows a move.
