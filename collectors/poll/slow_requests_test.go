@@ -166,3 +166,19 @@ func TestRestartCheckGetsAllConfigs(t *testing.T) {
 		clustertest.Equal(t, "an instance has outdated configs", pollLater(t.Context(), c, p).HasOutdatedConfigs, false)
 	})
 }
+
+func TestConfigsOfUnderReplicatedTopicsComeFirst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := simulation.New(simulation.Releases["4.4"])
+		p := newCommand(t, c, "", poll.Memory{}, func() {})
+		p.Check(t.Context())
+		addSlowConfigs(c, 1000, 15*time.Millisecond)
+		last := addTopic(c, "unlucky", 1)
+		last.MinISR = 3
+		last.Partitions[0].ISR = last.Partitions[0].Replicas[:2]
+		s := p.Check(t.Context())
+		clustertest.Equal(t, "has all configs", s.Summary.MinISRKnown, false)
+		clustertest.Equal(t, "partitions below their minimum ISR", s.Summary.UnderMinISR, 1)
+		clustertest.Equal(t, "verdict", s.Verdict(), cluster.Critical)
+	})
+}
