@@ -94,3 +94,13 @@ func (f *deadGroupTest) hangAt(age time.Duration, isCritical bool) time.Time {
 	}
 	return g.LateSince
 }
+
+func TestLogWithFailedLookupKeepsItsMarks(t *testing.T) {
+	l := log{followed: maxMarks}
+	for i := range int64(maxMarks) {
+		l.marks = append(l.marks, mark{end: i + 1})
+	}
+	l.pauseLookups(clustertest.T0)
+	l.dropParked()
+	clustertest.Equal(t, "marks", len(l.marks), maxMarks)
+}

@@ -94,6 +94,20 @@ func TestSearchWaitsForAGroupThatKeepsUp(t *testing.T) {
 	}
 }
 
+// A stuck group is near the end of the log, and every other poll fails.
+func TestSearchWaitsOnlyOnce(t *testing.T) {
+	f := newTrackerTest(t)
+	f.keepsPolling = true
+	log := steady(f.now.Add(-day), 100_000, time.Second)
+	f.serve(log)
+	f.commits[0] = log.end(f.now.Add(-5 * time.Minute))
+	f.beforePoll = func() { f.end(0, log.end(f.now)) }
+	clustertest.Equal(t, "known in the first poll", f.poll().LagTime.Known(), false)
+	f.now = f.now.Add(interval)
+	f.tracker.Observe(clustertest.Unreadable(f.now.Sub(clustertest.T0), cluster.ErrDepends), nil)
+	clustertest.Equal(t, "known after the failed poll", f.poll().LagTime.Known(), true)
+}
+
 func TestNoGroupWaitsInALogThatIsSearched(t *testing.T) {
 	b := newBacklogTest(0, false, slowReader, backlogReader{behind: 20 * time.Second, fetch: 1})
 	b.keepsPolling = true
@@ -211,4 +225,20 @@ func TestSteadyTrafficTakesFewLookups(t *testing.T) {
 	if want := maxGuesses * backlogPartitions; b.asked > want {
 		t.Errorf("got %d lookups, want at most %d", b.asked, want)
 	}
+}
+
+func TestGuessesResumeAfterAPollWithoutLookups(t *testing.T) {
+	log := timeline{lookupsInARow: maxGuesses, wasAsked: true}
+	log.observe(100, clustertest.T0, clustertest.T0, interval)
+	clustertest.Equal(t, "after a poll with lookups", log.lookupsInARow, maxGuesses)
+	log.observe(100, clustertest.T0, clustertest.T0, interval)
+	clustertest.Equal(t, "after one without", log.lookupsInARow, 0)
+}
+
+// The marks from a state file end before the messages that a group is reading after a restart.
+func TestSearchWaitsAfterARestartWithState(t *testing.T) {
+	plan := searchPlan{Tracker: NewTracker(interval)}
+	saved := timeline{marks: []mark{{end: 100, first: minutesAgo(5), last: minutesAgo(5)}}}
+	p := cluster.Partition{Start: cluster.OffsetAt(0), End: cluster.OffsetAt(1000)}
+	clustertest.Equal(t, "waits", plan.mayKeepUp(&p, &saved, 999), true)
 }

@@ -108,3 +108,37 @@ func TestMovingGroupsKeepTheirAges(t *testing.T) {
 		t.Errorf("there are %d marks", marks)
 	}
 }
+
+// Searches add marks to a log even if it does not grow.
+func TestIdleLogIsTrimmed(t *testing.T) {
+	f := newTrackerTest(t)
+	f.end(0, 10_000)
+	f.commits[0] = 0
+	f.poll()
+	log := &f.tracker.logs.topics["t"].partitions[0]
+	clustertest.Equal(t, "commits kept for a short log", len(log.commits), 0)
+	for i := range int64(2 * maxMarks) {
+		written := f.now.Add(-day).UnixMilli() + i
+		log.insert(mark{end: i + 1, first: written, last: written})
+	}
+	f.poll()
+	clustertest.Equal(t, "marks", len(log.marks), maxMarks-1)
+}
+
+func TestFullLogKeepsSpareAndNewestMarks(t *testing.T) {
+	var log timeline
+	for i := range int64(4 * maxMarks) {
+		log.marks = append(log.marks, mark{end: i, first: i * 1000, last: i * 1000})
+	}
+	for i := range int64(maxMarks) {
+		log.commits = append(log.commits, i)
+	}
+	newest := log.marks[len(log.marks)-2]
+	now := clustertest.T0.UnixMilli()
+	log.marks[len(log.marks)-3].last = newest.last
+	log.marks[len(log.marks)-1].first = newest.last
+	log.makeRoom(now)
+	_, spare := log.leastUsefulMark(now)
+	clustertest.Equal(t, "spare marks", spare, minSpareMarks)
+	clustertest.Equal(t, "last but one mark", log.marks[len(log.marks)-2], newest)
+}

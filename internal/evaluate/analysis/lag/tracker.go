@@ -28,7 +28,7 @@ type Tracker struct {
 	// unsaved contains the deleted groups that Memory leaves out.
 	unsaved map[string]bool
 
-	// lastRead is when the last poll has asked for offsets, or has started if it did not get that far.
+	// lastRead is when the last poll has asked for offsets, or zero if it did not get that far.
 	lastRead time.Time
 	// previous is the time of the last snapshot with groups. hadAllGroups is true if all of their coordinators answered.
 	previous     time.Time
@@ -61,7 +61,7 @@ func (t *Tracker) Lookups() OffsetLookups {
 // before the snapshot is published. The results are the responses to its [Searches].
 func (t *Tracker) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 	t.lookups = OffsetLookups{LastStable: map[string]map[int32]bool{}, Since: map[string]map[int32]time.Time{}}
-	t.lastRead = cmp.Or(s.Outcomes[cluster.SourceOffsets].Started, s.Started)
+	t.lastRead = s.Outcomes[cluster.SourceOffsets].Started
 	metadata, ok := s.Metadata.Get()
 	if !ok {
 		return
