@@ -60,6 +60,7 @@ func TestAgesDespiteSlowLookups(t *testing.T) {
 		"one slow topic":          {cheapTopics: 1, slowTopics: 1, slowPartitions: 1500, lookupTime: 5 * time.Millisecond},
 		"after many cheap topics": {cheapTopics: 300, slowTopics: 1, slowPartitions: 1500, lookupTime: time.Millisecond},
 		"several slow topics":     {cheapTopics: 300, slowTopics: 10, slowPartitions: 150, lookupTime: time.Millisecond},
+		"many slow topics":        {cheapTopics: 30, slowTopics: 80, slowPartitions: 45, lookupTime: 3 * time.Millisecond},
 		"first lookups are free":  {cheapTopics: 1, slowTopics: 1, slowPartitions: 1500, lookupTime: 3 * time.Millisecond, isIdle: true},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -92,7 +93,9 @@ func TestLookupsShrinkAfterTimeout(t *testing.T) {
 		c := simulation.New(simulation.Releases["4.4"])
 		stopLongAgo(c, addTopics(c, "slow", 1, 99, 100*time.Millisecond))
 		p := newCommand(t, c, "", poll.Memory{}, func() {})
-		var s *cluster.Snapshot
+		s := pollLater(t.Context(), c, p)
+		clustertest.Equal(t, "has failed requests", hasFailedRequests(s), true)
+		clustertest.Equal(t, "is searching during the backoff", s.IsSearchingAges, false)
 		for range 30 {
 			s = pollLater(t.Context(), c, p)
 		}
@@ -128,7 +131,7 @@ func TestSlowConfigsTakeSeveralPolls(t *testing.T) {
 		c := withoutZooKeeperServers()
 		p := newCommand(t, c, "", poll.Memory{}, func() {})
 		p.Check(t.Context())
-		addSlowConfigs(c, 3000, 5*time.Millisecond)
+		addSlowConfigs(c, 2000, 7*time.Millisecond)
 		for i := range 3 {
 			s := pollLater(t.Context(), c, p)
 			clustertest.Equal(t, "has failed requests", hasFailedRequests(s), false)
