@@ -9,6 +9,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/internal/util/encodings"
@@ -117,46 +118,75 @@ func encodeCluster(out *encodings.JSONWriter, cluster string, c Cluster, omitted
 	out.End()
 }
 
-// weighGroups returns how many plain groups take as much memory as some groups, of which some have Logs.
-func weighGroups(all, withLogs int) int { return all + withLogs*2/3 }
-
-// countGroups returns the number of groups that the limit applies to.
-func (c content) countGroups() int {
-	var all, withLogs int
+// countGroups counts the groups that encode writes.
+func (c content) countGroups() groupCount {
+	var count groupCount
 	for name, cluster := range c.Clusters {
+		var last lastPoll
 		for group, g := range cluster.Groups {
-			if c.omitted[groupKey{name, group}] {
-				continue
-			}
-			all++
-			if len(g.Logs) > 0 {
-				withLogs++
+			if !c.omitted[groupKey{name, group}] {
+				count.add(len(g.Logs) > 0)
+				last.add(g.Seen)
 			}
 		}
+		count.existing += last.groups
 	}
-	return weighGroups(all, withLogs)
+	return count
 }
 
 // readOutline returns the version of a file, and counts its groups in the same way, without decoding them.
-func readOutline(data []byte) (version, groups int) {
+func readOutline(data []byte) (version int, count groupCount) {
 	var outline struct {
 		Version  int `json:"version"`
 		Clusters map[string]struct {
 			Groups map[string]struct {
+				Seen time.Time `json:"seen"`
 				Logs *struct{} `json:"logs"`
 			} `json:"groups"`
 		} `json:"clusters"`
 	}
 	// Errors are reported by decode.
 	_ = json.Unmarshal(data, &outline)
-	var all, withLogs int
 	for _, cluster := range outline.Clusters {
+		var last lastPoll
 		for _, g := range cluster.Groups {
-			all++
-			if g.Logs != nil {
-				withLogs++
-			}
+			count.add(g.Logs != nil)
+			last.add(g.Seen)
 		}
+		count.existing += last.groups
 	}
-	return outline.Version, weighGroups(all, withLogs)
+	return outline.Version, count
+}
+
+// groupCount has the numbers that decide how much memory saved groups take.
+type groupCount struct {
+	all      int64
+	withLogs int64
+	// existing counts the groups that the last poll has found. Each poll copies them, even if it cannot read them.
+	existing int64
+}
+
+func (c *groupCount) add(hasLogs bool) {
+	c.all++
+	if hasLogs {
+		c.withLogs++
+	}
+}
+
+// bytes returns how much memory the groups take at the peak, after the start. The factors are measured.
+func (c groupCount) bytes() int64 { return 3500*c.all + 1500*c.withLogs + 1000*c.existing }
+
+// lastPoll counts the groups of one cluster that were seen last.
+type lastPoll struct {
+	at     time.Time
+	groups int64
+}
+
+func (l *lastPoll) add(seen time.Time) {
+	if seen.After(l.at) {
+		*l = lastPoll{at: seen}
+	}
+	if seen.Equal(l.at) {
+		l.groups++
+	}
 }

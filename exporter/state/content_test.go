@@ -1,6 +1,7 @@
 package state
 
 import (
+	"bytes"
 	"errors"
 	"io/fs"
 	"log/slog"
@@ -79,11 +80,41 @@ func TestTooManyGroups(t *testing.T) {
 	}
 }
 
-// With a limit of 384 MiB, 0.4.0 can load about 62,000 such groups.
-func TestGroupsOfEarlierReleaseFit(t *testing.T) {
+// With the chart's 384 MiB, the binary stays within the limit with the files that fit, and exceeds it with the others.
+func TestGroupsThatFitTheChart(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(345 << 20))
-	c := withGroups(70_000, lag.GroupMemory{Logs: map[string]lag.GroupLogs{"t": {Overtaken: 1}}})
-	must(t, checkGroups(defaultName, content{Clusters: map[string]Cluster{"c": c}}.countGroups()))
+	withLogs := lag.GroupMemory{Logs: map[string]lag.GroupLogs{"t": {Overtaken: 1}}}
+	for name, c := range map[string]struct {
+		cluster    Cluster
+		areDeleted bool
+		fits       bool
+	}{
+		"existing":                   {cluster: withGroups(60_000, withLogs), fits: true},
+		"too many existing":          {cluster: withGroups(70_000, withLogs)},
+		"deleted, as 0.4.0 has kept": {cluster: withGroups(70_000, withLogs), areDeleted: true, fits: true},
+		"too many deleted":           {cluster: withGroups(120_000, lag.GroupMemory{}), areDeleted: true},
+	} {
+		if c.areDeleted {
+			c.cluster.Groups["existing"] = lag.GroupMemory{Seen: time.Now()}
+		}
+		err := checkGroups(defaultName, content{Clusters: map[string]Cluster{"c": c.cluster}}.countGroups())
+		if (err == nil) != c.fits {
+			t.Errorf("%s: got error %v", name, err)
+		}
+	}
+}
+
+func TestReadingCountsGroupsLikeWriting(t *testing.T) {
+	now := time.Now()
+	c := withGroups(3, lag.GroupMemory{Seen: now})
+	c.Groups["deleted"] = lag.GroupMemory{Seen: now.Add(-time.Hour), Logs: map[string]lag.GroupLogs{"t": {Overtaken: 1}}}
+	written := content{Clusters: map[string]Cluster{"c": c}}
+	var data bytes.Buffer
+	must(t, written.encode(&data))
+	want := groupCount{all: 4, withLogs: 1, existing: 3}
+	if _, read := readOutline(data.Bytes()); read != want || written.countGroups() != want {
+		t.Errorf("read %+v and wrote %+v, want %+v", read, written.countGroups(), want)
+	}
 }
 
 func TestGroupsNeverPreventSaving(t *testing.T) {

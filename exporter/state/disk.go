@@ -23,12 +23,15 @@ func checkSize(path string, size int64) error {
 	return fmt.Errorf("%s %w of %d MiB; if it is damaged, move it away, otherwise raise the memory limit or GOMEMLIMIT", path, errTooLarge, limit>>20)
 }
 
-func checkGroups(path string, groups int) error {
-	limit := memory.MaxSavedGroups()
-	if groups <= limit {
+func checkGroups(path string, groups groupCount) error {
+	limit := memory.MaxGroupMemory()
+	if groups.bytes() <= limit {
 		return nil
 	}
-	return fmt.Errorf("%s %w of %d consumer groups; raise the memory limit or GOMEMLIMIT, or add short-lived groups to groups.exclude", path, errTooLarge, limit)
+	return fmt.Errorf(
+		"%s %w: its %d consumer groups need %d MiB of memory, and only %d MiB are available; raise the memory limit or GOMEMLIMIT",
+		path, errTooLarge, groups.all, groups.bytes()>>20, limit>>20,
+	)
 }
 
 // limitedWriter fails once more is written than the next start would read.

@@ -38,11 +38,9 @@ func MaxPlan() int64 { return max(limit()/16, 4<<20) }
 // MaxStateFile returns the maximum size of the state file.
 func MaxStateFile() int64 { return max(limit()/4, 16<<20) }
 
-// MaxSavedGroups returns the maximum number of groups in the state file: about 120,000 if the container has 384 MiB.
-// A group takes several kilobytes of memory, however short it is in the file. Without a memory limit, there is no maximum.
-func MaxSavedGroups() int {
-	return int(max(debug.SetMemoryLimit(-1)/3000, 50_000))
-}
+// MaxGroupMemory returns how much memory the groups of the state file may take. Without a memory limit, there is no
+// maximum.
+func MaxGroupMemory() int64 { return max(debug.SetMemoryLimit(-1), 150_000_000) }
 
 // allocated is how much had been allocated at the last collection.
 var allocated atomic.Uint64

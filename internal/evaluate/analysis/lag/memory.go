@@ -89,7 +89,8 @@ func (t *Tracker) Memory() map[string]GroupMemory {
 // while the previous copy is still in use, so they may only take a part of the memory.
 func (t *Tracker) limitSaved(deleted []string) {
 	t.unsaved = nil
-	excess := min(len(t.memories)-memory.MaxSavedGroups()/5, len(deleted))
+	const bytesPerGroup = 15_000
+	excess := min(len(t.memories)-int(memory.MaxGroupMemory()/bytesPerGroup), len(deleted))
 	if excess <= 0 {
 		return
 	}

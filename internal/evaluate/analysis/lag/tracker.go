@@ -187,6 +187,9 @@ func (t *Tracker) forget(now time.Time, isMissing func(name string) bool, groups
 			} else {
 				deleted = append(deleted, name)
 			}
+		case t.unsaved[name]:
+			// A coordinator that cannot be read does not bring the group back.
+			deleted = append(deleted, name)
 		}
 		if isDeleted && missing > max(t.windowLength(), minGroupRetention) {
 			delete(t.histories, name)

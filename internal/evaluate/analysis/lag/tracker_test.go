@@ -782,6 +782,8 @@ func TestVanishedGroupsAreSavedLast(t *testing.T) {
 	}
 	f.tracker.Restore(vanished, nil)
 	clustertest.Equal(t, "saved groups before the first poll", len(f.tracker.Memory()), 10_000)
+	f.tracker.forget(f.now, func(string) bool { return false }, &cluster.Groups{})
+	clustertest.Equal(t, "saved groups while their coordinator is down", len(f.tracker.Memory()), 10_000)
 	f.poll()
 	saved := f.tracker.Memory()
 	clustertest.Equal(t, "remembered groups", len(f.tracker.memories), 10_002)
