@@ -19,8 +19,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// previousRelease is the commit of 0.8.0.
-const previousRelease = "e8652463"
+// previousRelease is the commit of 0.9.0.
+const previousRelease = "f50ea5ba"
 
 // everyChangeRoutes send a notification for each alert that starts or resolves, and repeat none.
 const everyChangeRoutes = `
@@ -28,8 +28,9 @@ route: {receiver: pager, group_by: ['...'], group_wait: 1s, group_interval: 1s, 
 receivers: [{name: pager, webhook_configs: [{url: "http://pager.example.org/", send_resolved: true}]}]
 `
 
-// TestUpgradeAndRollback replaces the previous release during a growing outage, and then goes back to it. It follows
-// the steps in the manual, and keeps the default delays. All alerts must keep firing, and nobody may be notified.
+// TestUpgradeAndRollback replaces the previous release during a growing outage, goes back to it, and upgrades
+// again. It follows the steps in the manual, and keeps the default delays.
+// All alerts must keep firing, and nobody may be notified.
 func TestUpgradeAndRollback(t *testing.T) {
 	t.Parallel()
 	previous := buildRelease(t, previousRelease)
@@ -58,6 +59,7 @@ func TestUpgradeAndRollback(t *testing.T) {
 			u.expectNoChange("the new rules", u.reinstallRules)
 			u.expectNoChange("the old binary", func() { u.replaceBinary(previous) })
 			u.expectNoChange("the old rules", u.reinstallRules)
+			u.expectNoChange("the new binary again", func() { u.replaceBinary(binary) })
 		})
 	}
 }
