@@ -85,7 +85,8 @@ func NextBaseline(before, s *cluster.Snapshot) *cluster.Snapshot {
 // provenUnclean reports whether the new leader certainly lacked messages when it was
 // elected: it was not electable, and no other replica was elected since the old state.
 // The latter is certain if the version of the state znode increased by exactly one, or
-// without znodes, if all electable replicas were offline in two consecutive polls.
+// without znodes, if all electable replicas were offline in two consecutive polls and
+// the leader epochs leave no room for another leader.
 func provenUnclean(prev, next *cluster.Snapshot, old, cur *cluster.Partition) bool {
 	if slices.Contains(mayBeComplete(old), cur.Leader) {
 		return false
@@ -93,11 +94,16 @@ func provenUnclean(prev, next *cluster.Snapshot, old, cur *cluster.Partition) bo
 	if old.Version != cluster.NoVersion && cur.Version != cluster.NoVersion {
 		return cur.Version == old.Version+1
 	}
-	electable := old.Electable()
-	// The last leader may have been elected in between, so that the new leader could catch up first.
-	if cur.LeaderEpoch > old.LeaderEpoch+1 {
-		electable = mayBeComplete(old)
+	nextTerm := old.LeaderEpoch + 1
+	if old.Leader != cluster.NoLeader {
+		// The time without a leader has an epoch of its own.
+		nextTerm++
 	}
+	// A replica may have returned and led between the polls, so that the new leader could catch up first.
+	if cur.LeaderEpoch > nextTerm {
+		return false
+	}
+	electable := old.Electable()
 	return !old.Unreadable && len(electable) > 0 && !slices.ContainsFunc(electable, func(id int32) bool {
 		return !isOffline(prev, old, id) || !isOffline(next, cur, id)
 	})

@@ -217,10 +217,10 @@ func TestLastLeaderIsElectedAfterPowerLoss(t *testing.T) {
 		epoch, leader int32
 		losses        int
 	}{
-		"the last leader":                       {"up up fenced", 6, 1, 0},
-		"another replica":                       {"up up fenced", 6, 0, 1},
-		"the last leader, then another replica": {"up up fenced", 7, 0, 0},
-		"two elections without the last leader": {"up fenced fenced", 7, 0, 1},
+		"the last leader":                          {"up up fenced", 6, 1, 0},
+		"another replica":                          {"up up fenced", 6, 0, 1},
+		"the last leader, then another replica":    {"up up fenced", 7, 0, 0},
+		"an eligible replica may have led briefly": {"up fenced fenced", 7, 0, 0},
 	} {
 		offline := poll(c.brokers, 5, cluster.NoLeader)
 		elected := poll(c.brokers, c.epoch, c.leader)
