@@ -1,6 +1,7 @@
 package rebalance
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -130,7 +131,7 @@ func (j *Journal) resolveRuns(s *cluster.Snapshot, isLastChance bool) (events []
 }
 
 // resolve returns a run without unknown outcomes, and the events that it adds. It is complete if all requests have
-// had their effect. Partitions that no longer exist do not count.
+// had their effect. Partitions that no longer exist only count if Kafka has confirmed their election.
 func resolve(run Run, s *cluster.Snapshot) (resolved Run, events []commands.Event, isComplete bool) {
 	metadata, _ := s.Metadata.Get()
 	isComplete = true
@@ -151,22 +152,21 @@ func resolve(run Run, s *cluster.Snapshot) (resolved Run, events []commands.Even
 			continue
 		}
 		p := metadata.Topic(o.Topic).Partition(o.ID)
-		if p == nil {
+		elected := electedLeader(o, p)
+		if p == nil && elected == nil {
 			continue
 		}
-		o.After = leaderOf(metadata, o.Partition)
-		preferred, _ := p.Preferred()
-		hasMoved := o.Before == nil || *o.Before != preferred
+		o.After = cmp.Or(elected, leaderOf(metadata, o.Partition))
 		switch {
-		case hasMoved && p.Leader == preferred && !hasFailedOver(p, o.Before):
+		case elected != nil:
 			o.Result = Restored
 			o.Error = ""
-			restored = append(restored, Candidate{Partition: o.Partition, Preferred: preferred})
+			restored = append(restored, Candidate{Partition: o.Partition, Preferred: *elected})
 		case o.Error == "":
 			// Only the intent was recorded, so the request may never have been sent.
 			isComplete = false
 			continue
-		case p.Leader == preferred:
+		case isLedByPreferred(p):
 			o.Result = NotNeeded
 			o.Error = ""
 		default:
@@ -183,4 +183,29 @@ func resolve(run Run, s *cluster.Snapshot) (resolved Run, events []commands.Even
 	run.MaybeReordered = nil
 	run.Result = runResult(&run)
 	return run, changeEvents(run.Ended, run.Mode, reordered, restored), isComplete
+}
+
+// electedLeader returns the broker that an unverified election has made the leader, or nil. The partition is nil if it
+// no longer exists. The outcome only has a leader after the election if Kafka has confirmed it.
+func electedLeader(o Outcome, p *cluster.Partition) *int32 {
+	if p == nil {
+		return o.After
+	}
+	hasMoved := o.Before == nil || *o.Before != p.Leader
+	if o.After != nil && hasMoved {
+		return o.After
+	}
+	// The new leader may have stopped since, and handed the partition back.
+	if o.After != nil && !p.InISR(*o.After) {
+		return o.After
+	}
+	if hasMoved && isLedByPreferred(p) && !hasFailedOver(p, o.Before) {
+		return new(p.Leader)
+	}
+	return nil
+}
+
+func isLedByPreferred(p *cluster.Partition) bool {
+	preferred, _ := p.Preferred()
+	return p.Leader == preferred
 }

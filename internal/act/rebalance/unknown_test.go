@@ -306,3 +306,21 @@ func TestFailoverIsNoElection(t *testing.T) {
 		})
 	}
 }
+
+func TestConfirmationOutlastsUnreadableLeaders(t *testing.T) {
+	for name, c := range map[string]struct {
+		leader     int32
+		isr        []int32
+		isRestored bool
+	}{
+		"the former leader has failed": {0, []int32{0}, true},
+		"the new leader has failed":    {1, []int32{1}, true},
+		"nothing has changed":          {1, []int32{0, 1}, false},
+	} {
+		o := Outcome{Before: new(int32(1)), After: new(int32(0)), Result: Unverified}
+		p := &cluster.Partition{Replicas: []int32{0, 1}, Leader: c.leader, ISR: c.isr}
+		if got := electedLeader(o, p) != nil; got != c.isRestored {
+			t.Errorf("%s: restored is %t", name, got)
+		}
+	}
+}

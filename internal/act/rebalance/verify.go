@@ -27,6 +27,10 @@ func (w *run) verify(ctx context.Context, batch []Candidate, responses map[strin
 		isRead := isCurrent && metadata.Topic(c.Topic).Partition(c.ID) != nil
 		if o.Result == NotRestored && !isRead && mayChange(responses[c.Topic][c.ID]) {
 			o = Outcome{Partition: c.Partition, Before: o.Before, Result: Unverified, Error: "the leader could not be read"}
+			// Later polls cannot tell the election from a failover if one of its brokers stops.
+			if isConfirmed(responses, c) {
+				o.After = new(c.Preferred)
+			}
 		}
 		w.result.Partitions = append(w.result.Partitions, o)
 		w.result.Counts[o.Result]++
@@ -115,21 +119,25 @@ func (w *run) awaitLeaders(
 	failedOver = map[Partition]bool{}
 	metadata, isCurrent = w.await(ctx, func(metadata *cluster.TopicMetadata) (pending int) {
 		for _, c := range batch {
-			err, responded := responses[c.Topic][c.ID]
-			isConfirmed := responded && err == nil
 			_, isDecided := failedOver[c.Partition]
-			if isElected(metadata, c) && !isConfirmed && !isDecided {
+			if isElected(metadata, c) && !isConfirmed(responses, c) && !isDecided {
 				failedOver[c.Partition] = hasFailedOver(metadata.Topic(c.Topic).Partition(c.ID), c.leader())
 			}
 			// A deleted topic would hide that the controller is making progress with the others.
 			isGone := metadata != nil && metadata.Topic(c.Topic) == nil
-			if !isElected(metadata, c) && !isGone && mayChange(err) {
+			if !isElected(metadata, c) && !isGone && mayChange(responses[c.Topic][c.ID]) {
 				pending++
 			}
 		}
 		return pending
 	})
 	return metadata, failedOver, isCurrent
+}
+
+// isConfirmed reports whether Kafka has responded that it has elected a partition.
+func isConfirmed(responses map[string]map[int32]error, c Candidate) bool {
+	err, responded := responses[c.Topic][c.ID]
+	return responded && err == nil
 }
 
 // hasFailedOver reports whether the former leader has left the ISR. After an election, it stays there.
