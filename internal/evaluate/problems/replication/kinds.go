@@ -64,8 +64,19 @@ func laggingBrokers(d *detect.Detector, p *cluster.Problem) []alertstate.Observa
 	slices.Sort(ids)
 	ids = slices.Compact(ids)
 	isUnexplained := func(id int32) bool {
-		isRestarting := s.History.CatchingUp[id] || s.Summary.Load(id).ShuttingDown || d.IsAnnounced(cluster.NodeName(id))
-		return !isRestarting || slices.Contains(p.Brokers, id)
+		if slices.Contains(p.Brokers, id) {
+			return true
+		}
+		if d.IsAnnounced(cluster.NodeName(id)) {
+			return false
+		}
+		// Any lag prolongs the objection to a follower with recurring lag. The problem must last as long, even if it
+		// has blamed the leader.
+		keepsLagging := func(o cluster.Objection) bool { return o.Node == id && o.Unreliability == cluster.KeepsLagging }
+		if slices.ContainsFunc(cluster.Objections(s), keepsLagging) {
+			return true
+		}
+		return !s.History.CatchingUp[id] && !s.Summary.Load(id).ShuttingDown
 	}
 	if slices.ContainsFunc(ids, isUnexplained) {
 		return append(d.NodeCulprits(ids), detect.WholeCluster(d, p)...)
