@@ -77,7 +77,7 @@ func (f *forecast) updatePartition(g *group, t *topic, p *partition) {
 	}
 	if status == cluster.StatusCatchingUp {
 		catchUp := arrival(g.now, float64(w.last().lag()), -w.rate(point.lag))
-		if catchUp.After(g.ExpectedCatchUp) {
+		if catchUp.After(g.ExpectedCatchUp) && w.gainsBetweenCommits() {
 			g.ExpectedCatchUp = catchUp
 		}
 		if !catchUp.IsZero() && catchUp.Before(at) {

@@ -66,6 +66,19 @@ func TestExpectedCatchUp(t *testing.T) {
 	}
 }
 
+func TestOneCommitPredictsNoCatchUp(t *testing.T) {
+	f := newTrackerTest(t)
+	produce := func() { f.end(0, f.topic.Partitions[0].End.Int()+100) }
+	f.polls(100, produce)
+	f.commits[0] += 5000
+	g := f.polls(3, func() {
+		produce()
+		f.commits[0] += 100
+	})
+	clustertest.Equal(t, "status", g.Verdict.Status, cluster.StatusCatchingUp)
+	clustertest.Equal(t, "has a forecast", !g.ExpectedCatchUp.IsZero(), false)
+}
+
 // After a burst of messages, a group catches up slowly. It may lose messages before.
 func TestExpectedLossWhileCatchingUp(t *testing.T) {
 	for retention, loses := range map[time.Duration]bool{time.Hour: true, 4 * time.Hour: false} {

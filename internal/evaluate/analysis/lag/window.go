@@ -129,6 +129,25 @@ func (w *window) lagDecreases() bool {
 	return w.rate(point.lag) < 0 && points[len(points)-1].lag() != points[0].lag()
 }
 
+// gainsBetweenCommits reports whether any commit has left less lag than the commit before it. A single commit after a
+// pause lowers the lag too, but says nothing about the speed of the group.
+func (w *window) gainsBetweenCommits() bool {
+	if w.checkpoints != nil {
+		return w.lagDecreases()
+	}
+	var previousLag int64
+	for i, p := range w.points[1:] {
+		if p.committed == w.points[i].committed {
+			continue
+		}
+		if p.lag() < previousLag {
+			return true
+		}
+		previousLag = p.lag()
+	}
+	return false
+}
+
 // trend returns the observations that show how fast the group is.
 func (w *window) trend() []point {
 	if w.checkpoints != nil {

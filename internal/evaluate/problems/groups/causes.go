@@ -47,6 +47,8 @@ var (
 		"and that nothing keeps reconfiguring a connector.")
 )
 
+var watchTimeLag = advice.Do("watch time lag", "Check whether the time lag is falling. If it is not, find out why the consumers are slow.")
+
 // groupAdvice contains what to do about a group by its status.
 var groupAdvice = map[cluster.GroupStatus]advice.Advice{
 	cluster.StatusStopped: startConsumers,
@@ -117,7 +119,9 @@ func verdictCause(g *cluster.Group, a advice.Advice) cause {
 	if status == cluster.StatusUnknown {
 		return c
 	}
-	if status != cluster.StatusOK {
+	if mayNotCatchUp(g) {
+		c.steadyReason = "its lag has fallen, but evenkeel cannot tell yet whether it will catch up"
+	} else if status != cluster.StatusOK {
 		c.claims = []cluster.ClaimID{cluster.ClaimOf(status)}
 	}
 	switch g.Symptom {
@@ -170,8 +174,9 @@ func generalCause(s *cluster.Snapshot, g *cluster.Group) cause {
 		return verdictCause(g, checkPolling).after("it keeps rebalancing", cluster.ClaimOf(cluster.RebalanceLoop))
 	case status == cluster.StatusCatchingUp && g.EarlierLagTime.Known() && g.EarlierLagTime.Duration() <= g.LagTime.Duration():
 		// Fewer messages may be waiting only because fewer have arrived.
-		watch := advice.Do("watch time lag", "Check whether the time lag starts to fall. If it does not, find out why the consumers are slow.")
-		return cause{reason: knownVerdict(g).Reason, steadyReason: "its time lag has not fallen yet", advice: watch}
+		return cause{reason: knownVerdict(g).Reason, steadyReason: "its time lag has not fallen yet", advice: watchTimeLag}
+	case mayNotCatchUp(g):
+		return verdictCause(g, watchTimeLag)
 	case status == cluster.StatusCatchingUp && g.Symptom == cluster.HotPartitions:
 		return verdictCause(g, advice.Do("wait for group", "Wait for the group to catch up."))
 	case g.Symptom == cluster.HotPartitions && evenlySlowTopics(s, g).Count > 0:
@@ -218,6 +223,12 @@ func evenlySlowTopics(s *cluster.Snapshot, g *cluster.Group) (topics cluster.Nam
 // isWorkerLoop reports whether a group that does not consume topics keeps rebalancing.
 func isWorkerLoop(g *cluster.Group) bool {
 	return g.Verdict.Status == cluster.StatusStalled && !cluster.ConsumesTopics(g.Protocol)
+}
+
+// mayNotCatchUp reports whether the lag of a group has fallen, but evenkeel cannot predict when it will reach zero. For
+// example, it may have fallen only with the first commit after a pause.
+func mayNotCatchUp(g *cluster.Group) bool {
+	return g.Verdict.Status == cluster.StatusCatchingUp && g.ExpectedCatchUp.IsZero()
 }
 
 func mayHaveStopped(status cluster.GroupStatus) bool {
@@ -267,6 +278,8 @@ func causeWithoutMembers(s *cluster.Snapshot, g *cluster.Group, status cluster.G
 		return c
 	case commitsWithoutMembers(g) && mayHaveStopped(status):
 		return verdictCause(g, advice.Join(checkJob, allowBatches, advice.Or(advice.Do("quiet group", "If the group is no longer used, add it to groups.quiet."))))
+	case commitsWithoutMembers(g) && mayNotCatchUp(g):
+		return verdictCause(g, watchTimeLag)
 	case commitsWithoutMembers(g):
 		return verdictCause(g, adviceFor(status, g.Symptom))
 	case g.MembersSeen.IsZero():

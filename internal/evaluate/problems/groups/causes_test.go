@@ -14,7 +14,7 @@ import (
 
 func TestHotPartition(t *testing.T) {
 	for _, status := range []cluster.GroupStatus{cluster.StatusSlow, cluster.StatusCatchingUp} {
-		g := &cluster.Group{Members: 1, Verdict: cluster.GroupVerdict{Status: status}}
+		g := &cluster.Group{Members: 1, Verdict: cluster.GroupVerdict{Status: status}, ExpectedCatchUp: time.Unix(1, 0)}
 		for _, g.Symptom = range []cluster.GroupSymptom{"", cluster.HotPartitions} {
 			if action := groupCause(&cluster.Snapshot{}, g).advice; action.Has(groupAdvice[status].Steps[0].ID) != (g.Symptom == "") {
 				t.Errorf("%s with symptom %q: got %q", status, g.Symptom, action.Steps)
