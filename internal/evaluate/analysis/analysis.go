@@ -168,6 +168,11 @@ func (a *Analysis) summarize(r Reading) {
 	}
 	metadata.UnmatchedOwners = unmatchedTopicOwners(metadata, &a.cfg)
 	s.Summary = cluster.Summarize(metadata, s.Brokers)
+	// The totals count all topics in ZooKeeper, so they would drop with a broker that shows only some of them.
+	isPartial := s.HiddenTopics || s.Summary.Unreadable > 0
+	if s.ZooKeeperUnread && isPartial {
+		s.Summary.AssignmentKnown = false
+	}
 }
 
 func (a *Analysis) countChanges(r Reading) []cluster.Event {
