@@ -35,6 +35,8 @@ func AddReassignments(s, previous *cluster.Snapshot, requested cluster.Reassignm
 			switch {
 			case slices.Contains(move.NeverInSync, r):
 				return true
+			case old != nil && !isKnown && wasRemoved(s, previous, old, moved, r):
+				return true
 			case old != nil:
 				return !slices.Contains(old.Replicas, r) || slices.Contains(old.Adding, r)
 			default:
@@ -49,6 +51,28 @@ func AddReassignments(s, previous *cluster.Snapshot, requested cluster.Reassignm
 			}
 		}
 	}
+}
+
+// wasRemoved reports whether an earlier reassignment has removed a replica since the previous poll. The controller
+// increases the leader epoch with each write to the state znode, and a leader that drops a lagging follower does not.
+func wasRemoved(s, previous *cluster.Snapshot, old, p *cluster.Partition, replica int32) bool {
+	writes := p.Version - old.Version
+	isOnlyByController := old.Version != cluster.NoVersion && writes > 0 && writes == p.LeaderEpoch-old.LeaderEpoch
+	if !old.InISR(replica) || !isOnlyByController {
+		return false
+	}
+	// The controller also removes a replica from the ISR if its broker or its disk fails.
+	session := sessionOf(s, replica)
+	return session != 0 && session == sessionOf(previous, replica) && !isOffline(s, p, replica)
+}
+
+// sessionOf returns the ZooKeeper session of a broker, or 0 if it is unknown.
+func sessionOf(s *cluster.Snapshot, broker int32) int64 {
+	b := s.Broker(broker)
+	if b == nil || b.Registration == nil {
+		return 0
+	}
+	return b.Registration.Session
 }
 
 // How long a reassignment may go without progress. Without the sizes of its replicas, only one that joins the ISR

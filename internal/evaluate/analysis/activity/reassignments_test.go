@@ -59,6 +59,38 @@ func TestNewReplicaStaysNew(t *testing.T) {
 	}
 }
 
+// TestSecondMove has a replica on broker 3 that has left the ISR since the poll before a move.
+func TestSecondMove(t *testing.T) {
+	replicas := []int32{1, 2, 3}
+	poll := func(p cluster.Partition, session int64) *cluster.Snapshot {
+		s := withMetadata(clustertest.Partitions(p))
+		s.Brokers = []cluster.Broker{{ID: 3, RegistryRead: true, Registration: &cluster.Registration{ID: 3, Session: session}}}
+		return s
+	}
+	for cause, c := range map[string]struct {
+		writes  int32
+		session int64
+		offline []int32
+		adding  []int32
+	}{
+		"an earlier move": {writes: 1, session: 1, adding: []int32{3}},
+		"lag":             {writes: 2, session: 1},
+		"a restart":       {writes: 1, session: 2},
+		"a failed disk":   {writes: 1, session: 1, offline: []int32{3}},
+	} {
+		p := clustertest.Part(0, replicas, 1, []int32{1, 2})
+		p.LeaderEpoch = 1
+		p.Version = c.writes
+		p.Offline = c.offline
+		s := poll(p, c.session)
+		AddReassignments(s, poll(clustertest.Part(0, replicas, 1, replicas), 1), cluster.Reassignments{{Topic: "t"}: replicas})
+		m, _ := s.Metadata.Get()
+		if adding := m.Topics[0].Partitions[0].Adding; !slices.Equal(adding, c.adding) {
+			t.Errorf("after %s: adding %v, want %v", cause, adding, c.adding)
+		}
+	}
+}
+
 // TestSavedMove has a move whose replicas on brokers 2 and 4 are out of sync after a restart of evenkeel.
 func TestSavedMove(t *testing.T) {
 	name := cluster.PartitionName{Topic: "t", Partition: 0}
