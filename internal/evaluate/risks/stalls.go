@@ -50,7 +50,11 @@ func (a *assessment) checkReassignments() {
 	reason, action := a.whyStalled(all[0].topic, worst, stalled[worst].Awaited)
 	a.Finding.Reason = fmt.Sprintf("%s has made no progress since %s: %s", partitions.First[0], since, reason)
 	a.Finding.Advice = action
-	if moves := cancelable(s, all.worst()); len(moves) > 0 && !s.IsOlderThan("2.6") {
+	// Canceling begins a new leader epoch. Followers that the controller cannot inform of it drop out of the ISR.
+	if s.IsOlderThan("2.6") || cluster.ControllerDoubt(s) != "" {
+		return
+	}
+	if moves := cancelable(s, all.worst()); len(moves) > 0 {
 		a.Finding.Advice.Add(advice.Or(cluster.Tools(s).Cancel(cluster.Partitions(len(moves), "", ""), moves)), all.coverage())
 	}
 }
