@@ -45,6 +45,12 @@ func (w watermark) needsCheck(p *cluster.Partition) bool {
 	return w.end().Int() > 0 && p.HasEndEpoch && p.EndEpoch > w.epoch()
 }
 
+// awaitsMetadata reports whether the metadata is still in the watermark's epoch. A later epoch in the offsets may then
+// belong to a topic that was recreated during the poll, and only the next metadata shows that.
+func (w watermark) awaitsMetadata(p *cluster.Partition) bool {
+	return p.State == cluster.StateRecorded && p.LeaderEpoch == w.epoch()
+}
+
 // of returns the watermarks of a topic, unless it was recreated. If polls have not followed the topic, that takes proof.
 func (all Watermarks) of(t *cluster.Topic) []watermark {
 	old := all[t.Name]
@@ -60,7 +66,7 @@ func (all Watermarks) of(t *cluster.Topic) []watermark {
 // pastEpochs returns the epochs whose ends have to be requested for a topic, by partition.
 func (all Watermarks) pastEpochs(t *cluster.Topic) (epochs map[int32]int32) {
 	for id, w := range all.of(t) {
-		if p := t.Partition(int32(id)); p != nil && w.needsCheck(p) {
+		if p := t.Partition(int32(id)); p != nil && w.needsCheck(p) && !w.awaitsMetadata(p) {
 			if epochs == nil {
 				epochs = map[int32]int32{}
 			}
