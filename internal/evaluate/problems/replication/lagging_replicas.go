@@ -35,7 +35,11 @@ func checkLaggingReplicas(d *detect.Detector) {
 	isNew := p.Since.IsZero() || d.Snapshot.Finished.Sub(p.Since) < cluster.CatchUpPeriod
 	// It also misses the restarts during a time in which it cannot read the partitions.
 	wasUnreadable := d.Snapshot.Finished.Sub(d.LastUnreadable) < cluster.CatchUpPeriod
-	mayHaveMissedRestart := isNew || wasUnreadable
+	// If a follower was already out of sync, a new connection may be the only sign of its restart.
+	hasReconnected := func(id int32) bool {
+		return d.Snapshot.Finished.Sub(d.Snapshot.Broker(id).Probe.Connected) < cluster.CatchUpPeriod
+	}
+	mayHaveMissedRestart := isNew || wasUnreadable || slices.ContainsFunc(followersOf(suspects), hasReconnected)
 	mayBeRestarted := func(b cluster.Broker) bool { return mayHaveRestarted(d, b) }
 	if mayHaveMissedRestart && slices.ContainsFunc(d.Snapshot.Brokers, mayBeRestarted) {
 		p.Advice = waitIfRestarted
