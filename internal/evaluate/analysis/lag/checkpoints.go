@@ -93,10 +93,15 @@ func (g *group) matchCheckpoints(p *partition, points []point) *rule {
 		return &ruleAwaitsCommit
 	}
 	if coversPreviousEnd(points) {
-		if w.missesObjective {
+		switch {
+		case !w.missesObjective:
+			return &ruleBetweenCommits
+		case w.withoutCommit+g.interval > g.MaxLag:
+			// The last commit came up to a poll before it was seen, so the pause alone may have missed the objective.
+			return p.byPolls
+		default:
 			return &ruleBehind
 		}
-		return &ruleBetweenCommits
 	}
 	w.checkpoints = points
 	if !w.lagDecreases() {
