@@ -2,7 +2,6 @@ package replication
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -38,7 +37,7 @@ func checkReassignment(d *detect.Detector) {
 		return
 	}
 	topics = slices.Compact(topics)
-	targets := slices.Sorted(maps.Keys(s.Copies))
+	targets := copyTargets(d.Metadata)
 	copies := sumCopies(s.Copies)
 	p := detect.Finding{Problem: cluster.Problem{
 		Severity: cluster.SeverityInfo,
@@ -60,6 +59,17 @@ func checkReassignment(d *detect.Detector) {
 		p.Effects = append(p.Effects, cluster.Effect{Text: cluster.Partitions(stalled, "is", "are") + stall, Steady: "some are" + stall})
 	}
 	d.AddFinding(p)
+}
+
+// copyTargets returns the brokers that are getting new replicas. Nothing is copied from a partition without a leader.
+func copyTargets(metadata *cluster.TopicMetadata) (ids []int32) {
+	for t, p := range metadata.Partitions() {
+		if !t.Deleting && p.Leader != cluster.NoLeader {
+			ids = append(ids, cluster.NewReplicas(p)...)
+		}
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
 }
 
 // reassignmentTitle includes the throttle, so that the timeline of the incident shows when that has changed.

@@ -2,6 +2,8 @@ package replication_test
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -13,6 +15,10 @@ import (
 func movingSnapshot(topics, partitions int32, copies map[int32]cluster.Copies) *cluster.Snapshot {
 	s := clustertest.InRacks("aaa", clustertest.OnBrokers("t0", 1, 1, 2))
 	s.Copies = copies
+	metadata, _ := s.Metadata.Get()
+	moved := metadata.Topic("t0").Partition(0)
+	moved.Adding = slices.Sorted(maps.Keys(copies))
+	moved.ISR = []int32{moved.Leader}
 	for topic := range topics {
 		for id := range partitions {
 			name := cluster.PartitionName{Topic: fmt.Sprint("t", topic), Partition: id}
