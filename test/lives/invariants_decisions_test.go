@@ -61,7 +61,7 @@ func (l *life) notePromise(p *cluster.Problem, s *cluster.Snapshot, said report)
 		return
 	}
 	// An alert that is firing for another reason shows nothing about this promise.
-	if _, fires := said.firedAt(d.Alert, p.Subject); !fires {
+	if _, fires := said.firedAt(d.Alert, p); !fires {
 		l.alerts.promises[p.Key] = promise{Decision: d, polled: s.Started, conditions: conditionsOf(p)}
 	}
 }
@@ -87,7 +87,7 @@ func (l *life) checkPromises(s *cluster.Snapshot, said report) {
 func (l *life) checkPromise(made promise, p *cluster.Problem, said report) (isSettled bool) {
 	// An alert fires with the first poll after its time, and the rules are evaluated a little later.
 	margin := l.settings.interval + time.Minute
-	if fired, fires := said.firedAt(made.Alert, p.Subject); fires {
+	if fired, fires := said.firedAt(made.Alert, p); fires {
 		l.explained[`the decision "fires in"`] = true
 		if made.Time.Sub(fired) > margin && !made.OrEarlier {
 			l.violate("early "+made.Alert, "%q should fire %s later, but %s", p.Summary(), made.Time.Sub(fired), said)
@@ -96,7 +96,7 @@ func (l *life) checkPromise(made promise, p *cluster.Problem, said report) (isSe
 	}
 	// A problem that has grown worse with time may get another alert instead, after the delay of that.
 	if worse := p.Decision.Alert; worse != made.Alert {
-		if _, fires := said.firedAt(worse, p.Subject); fires {
+		if _, fires := said.firedAt(worse, p); fires {
 			return true
 		}
 		margin += l.truth.longestDelay(worse)
@@ -114,14 +114,22 @@ func (l *life) lastChange() time.Time {
 }
 
 // firedAt returns since when an alert is firing, either for the whole cluster or for a subject.
-func (r report) firedAt(name, subject string) (at time.Time, fires bool) {
+func (r report) firedAt(name string, p *cluster.Problem) (at time.Time, fires bool) {
 	for _, a := range r.all {
-		label := defaultAlerts[name].Label
-		if a.Labels.Get("alertname") == name && (label == "" || name == newFailure || a.Labels.Get(label) == subject) {
+		if a.Labels.Get("alertname") == name && isAlertOf(p, name, a.Labels.Get(defaultAlerts[name].Label)) {
 			return *a.FiredAt, true
 		}
 	}
 	return time.Time{}, false
+}
+
+// isAlertOf reports whether the alert with this name and subject is for a problem. Unrelated problems can each have
+// their own KafkaNewFailure.
+func isAlertOf(p *cluster.Problem, name, subject string) bool {
+	if name == newFailure {
+		return slices.ContainsFunc(p.Alerts, func(a cluster.AlertState) bool { return a.Name == name && a.Subject == subject })
+	}
+	return defaultAlerts[name].Label == "" || subject == p.Subject
 }
 
 // hasReceded reports whether a problem has lost a condition since, for example because a group has caught up.
