@@ -64,7 +64,7 @@ func brokerSeries(name string, b *broker) series {
 func (l *life) checkCounters(all map[series]float64) {
 	most := map[series]int{uncleanTotal + `{kafka_cluster="prod"}`: len(l.truth.truncations)}
 	for _, b := range l.Brokers {
-		most[brokerSeries(shrinksTotal, b)] = b.Shrinks
+		most[brokerSeries(shrinksTotal, b)] = b.Shrinks + l.truth.hiddenReturns[b.ID]
 		most[brokerSeries(stallsTotal, b)] = len(l.truth.stalls.asFollower[b.ID])
 	}
 	var messages int64

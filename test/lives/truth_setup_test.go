@@ -200,6 +200,17 @@ func (t *truth) showsReassignments() bool {
 	return t.readsZnodes() || t.Identity.Reassignments && !t.DeniesDescribe()
 }
 
+// noteReturns lets a replica look as if it had dropped out of the ISR if one reassignment has removed it, and the next
+// one adds it again before a poll. Only the list of reassignments tells the two apart.
+func (t *truth) noteReturns(p *partition) {
+	for _, id := range p.Adding {
+		if !t.showsReassignments() && time.Since(p.Removed[id]) <= t.settings.interval {
+			t.hiddenReturns[id]++
+		}
+		delete(p.Removed, id)
+	}
+}
+
 // noteRecreation lets a new topic look like the truncated old one if no poll can have fallen between them. Kafka 0.9
 // has no topic IDs, so only the znodes tell them apart.
 func (t *truth) noteRecreation(name string) {

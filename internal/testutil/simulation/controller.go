@@ -212,7 +212,16 @@ func (c *Cluster) finishReassignment(p *Partition) {
 	if p.Leader == p.Replicas[0] {
 		p.ElectionFailed = time.Time{}
 	}
-	p.ISR = slices.DeleteFunc(slices.Clone(p.ISR), func(replica int32) bool { return !slices.Contains(p.target, replica) })
+	isRemoved := func(replica int32) bool { return !slices.Contains(p.target, replica) }
+	for _, replica := range p.ISR {
+		if isRemoved(replica) {
+			if p.Removed == nil {
+				p.Removed = map[int32]time.Time{}
+			}
+			p.Removed[replica] = time.Now()
+		}
+	}
+	p.ISR = slices.DeleteFunc(slices.Clone(p.ISR), isRemoved)
 	p.target = nil
 	p.Adding = nil
 	p.epoch++

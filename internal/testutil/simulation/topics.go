@@ -57,6 +57,8 @@ type Partition struct {
 	ISR      []int32
 	// Adding contains the new replicas of a reassignment.
 	Adding []int32
+	// Removed contains when a reassignment last took a replica out of the ISR, by broker.
+	Removed map[int32]time.Time
 	// ElectionFailed is when a client last asked for the preferred leader in vain. It is zero once that replica leads.
 	ElectionFailed time.Time
 	Log
