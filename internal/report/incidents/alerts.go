@@ -158,10 +158,11 @@ func (p *pass) fire(a Alert, in *live) *firing {
 
 // resolves sets when an alert without a cause has resolved, and reports whether it has. The rules keep it for a while.
 func (p *pass) resolves(f *firing) bool {
+	isEndUnseen := f.Inactive.IsZero() && !p.hasPolled
 	if f.Inactive.IsZero() {
 		f.Inactive = p.now
 		// Nothing has kept the alert firing while evenkeel was stopped.
-		if !p.hasPolled {
+		if isEndUnseen {
 			f.Inactive = p.LastPoll
 		}
 		p.change(saveNow)
@@ -170,7 +171,7 @@ func (p *pass) resolves(f *firing) bool {
 		return false
 	}
 	f.Resolved = f.Inactive.Add(alertstate.KeepFiring)
-	if !p.hasPolled {
+	if isEndUnseen {
 		f.Resolved = p.now
 		f.ResolvedAfter = p.LastPoll
 	}

@@ -234,6 +234,18 @@ func TestRecurringProblemIsOneIncident(t *testing.T) {
 	clustertest.Equal(t, "entries left out", counter.Omitted, 400-maxEntries+1)
 }
 
+func TestAlertResolvesOnTimeIfItsCauseEndedBeforeAStop(t *testing.T) {
+	s := newScene(t)
+	p := s.down(1, alert.Offline)
+	s.polls(5*time.Minute, p)
+	s.polls(time.Minute)
+	s.restart(time.Hour)
+	s.polls(time.Minute)
+	a := s.newest().Alerts[0]
+	clustertest.Equal(t, "resolved", a.Resolved.Sub(p.Since), 10*time.Minute)
+	clustertest.Equal(t, "is exact", a.ResolvedAfter.IsZero(), true)
+}
+
 func TestNoEndIsInvented(t *testing.T) {
 	s := newScene(t)
 	p := s.down(1, alert.Offline)
