@@ -13,6 +13,7 @@ import (
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/testutil/simulation"
 )
 
@@ -103,8 +104,17 @@ func (l *life) setUp(steps []string) {
 
 // longRules returns a folder with the frozen rules, which decide in PromQL what evenkeel otherwise decides itself.
 func longRules(t *testing.T) string {
+	// Like the files that people install, these have the rules for risks. Only evenkeel needs the override.
+	overrides := map[string]config.AlertOverride{}
+	for _, name := range riskAlerts {
+		overrides[name] = config.AlertOverride{Enabled: new(true)}
+	}
+	files, err := alerts.ForEvaluator(config.Alerts{Overrides: overrides})
+	if err != nil {
+		t.Fatal(err)
+	}
 	folder := t.TempDir()
-	for _, f := range alerts.Evaluable() {
+	for _, f := range files {
 		if err := os.WriteFile(filepath.Join(folder, f.Name), f.Content, 0o600); err != nil {
 			t.Fatal(err)
 		}
