@@ -15,6 +15,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/report/incidents"
 )
 
 // checkMemory checks that neither the memory of evenkeel nor its state file contains the names of deleted things. A
@@ -162,10 +163,19 @@ func (w *heapWalk) walkFields(v reflect.Value, path string) {
 		w.walk(reflect.NewAt(v.Type().Field(0).Type.Elem().Elem(), v.FieldByName("v").UnsafePointer()), path)
 		return
 	}
-	if !strings.Contains(pkg, "/evenkeel/") || leftOut.MatchString(v.Type().String()) {
+	if !strings.Contains(pkg, "/evenkeel/") || leftOut.MatchString(v.Type().String()) || isOpenClusterIncident(v) {
 		return
 	}
 	for i := range v.NumField() {
 		w.walk(v.Field(i), path+"."+v.Type().Field(i).Name)
 	}
+}
+
+// isOpenClusterIncident reports whether a value is an incident of the whole cluster that has not ended. It must name the
+// topics and groups that it has affected, as it will for 30 days after its end.
+func isOpenClusterIncident(v reflect.Value) bool {
+	if v.Type() != reflect.TypeFor[incidents.Summary]() {
+		return false
+	}
+	return v.FieldByName("End").IsZero() && v.FieldByName("Scope").String() == string(incidents.ScopeCluster)
 }
