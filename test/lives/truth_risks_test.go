@@ -51,9 +51,8 @@ func (t *truth) observeRisks() {
 }
 
 func (t *truth) observeLayout(p *simulation.Partition) {
-	if p.IsMoving() {
-		// Without the list of reassignments, a move that adds no replica looks like the final layout.
-		t.allow(len(p.Adding) == 0 && !t.showsReassignments(), brokerLoss, rackLoss)
+	// Without the list of reassignments, the replicas of a move look like the final layout.
+	if p.IsMoving() && t.showsReassignments() {
 		return
 	}
 	racks := map[string]bool{}
