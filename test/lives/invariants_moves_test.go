@@ -22,7 +22,7 @@ func (l *life) checkMoves() {
 		// The script moves the first partition.
 		p := t.Partitions[0]
 		for _, id := range p.Adding {
-			if slices.Contains(p.ISR, id) {
+			if slices.Contains(p.ISR, id) || !l.truth.showsAsNew(p, l.Brokers[id]) {
 				continue
 			}
 			l.explained["a running reassignment"] = true

@@ -206,12 +206,12 @@ func (t *truth) noteFollower(p *partition, b *broker) {
 	isThrottled := p.Topic.IsThrottled && b.HasThrottleRate
 	isHindered := b.Lags || t.IsCut(p, b) || t.IsOutdated(b) || !b.Serves() || !t.HasLeader(p)
 	isStuck := isHindered || isThrottled || b.DiskOf(p).HasFailed || !t.HasController()
-	f.noteBroker(!isNew || !t.showsReassignments(), cluster.ClaimOutOfSync, b)
+	f.noteBroker(!isNew || !t.showsAsNew(p, b), cluster.ClaimOutOfSync, b)
 	f.noteBroker(isThrottled || t.hasUnreadConfigs(), cluster.ClaimThrottled, b)
 	// Only the broker configs have the rate that tells a throttled follower from one that cannot fetch.
 	isRateHidden := isThrottled && t.ACLs != simulation.AllACLs
 	// Without the list of reassignments, a new replica that is still copying looks the same too.
-	isMoveHidden := isNew && !t.showsReassignments()
+	isMoveHidden := isNew && !t.showsAsNew(p, b)
 	f.noteBroker(isHindered || isRateHidden || isMoveHidden, cannotFetch, b)
 	f.noteBroker(isStuck, cluster.ClaimStuck, b)
 	f.noteBroker(!isStuck, cluster.ClaimCatchingUp, b)

@@ -185,15 +185,29 @@ func (t *truth) leaderTimes() map[*partition]time.Time {
 	return times
 }
 
-// hasUnexplainedCopy reports whether a broker is copying a new replica while evenkeel cannot list reassignments. The
-// responses are then those for a follower that lags.
+// hasUnexplainedCopy reports whether a broker is copying a new replica while the responses are those for a follower
+// that lags.
 func (t *truth) hasUnexplainedCopy(b *broker) bool {
 	for p := range t.Partitions() {
-		if slices.Contains(p.Adding, b.ID) && !t.showsReassignments() {
+		if slices.Contains(p.Adding, b.ID) && !t.showsAsNew(p, b) {
 			return true
 		}
 	}
 	return false
+}
+
+// showsAsNew reports whether the responses show that a reassignment is adding a replica. Before Kafka 2.4, they do not if
+// the broker lost that replica, restarted and got it back between two polls. A restart during a reordering looks the same.
+func (t *truth) showsAsNew(p *partition, b *broker) bool {
+	if !t.showsReassignments() {
+		return false
+	}
+	if t.Identity.Reassignments {
+		return true
+	}
+	earliest := p.MovedSince().Add(-t.settings.interval)
+	isUnseen := func(at time.Time) bool { return at.After(earliest) && !at.After(p.MovedSince()) }
+	return !isUnseen(p.Removed[b.ID]) || !slices.ContainsFunc(b.Registrations, isUnseen)
 }
 
 func (t *truth) showsReassignments() bool {
@@ -206,8 +220,8 @@ func (t *truth) noteReturns(p *partition) {
 	for _, id := range p.Adding {
 		if !t.showsReassignments() && time.Since(p.Removed[id]) <= t.settings.interval {
 			t.hiddenReturns[id]++
+			delete(p.Removed, id)
 		}
-		delete(p.Removed, id)
 	}
 }
 
