@@ -30,16 +30,20 @@ func (d *Detector) outageCulprits(cause cluster.ProblemKey, name string) (all []
 	return all
 }
 
-// Laggard returns the broker that a lagging link counts for. A follower that an alert has reported stays the
-// culprit, or its old lag would look new whenever its leader is blamed.
+// Laggard returns the broker that a lagging link counts for. If the leader is blamed, the end that an alert has reported
+// stays the culprit. Otherwise, old lag would look new whenever the other end fails too.
 func (i *Impacts) Laggard(a *alert.Alert, link cluster.Link) int32 {
-	isReported := func(a *alert.Alert) bool {
-		return i.configured.IsReported(a, BrokerCulprit(link.Follower, ""))
+	if !i.snapshot.History.IsLeaderBlamed[link] {
+		return link.Follower
 	}
-	if i.snapshot.History.IsLeaderBlamed[link] && !isReported(a) && !isReported(alert.UnderMinISR) {
-		return link.Leader
+	for _, reporting := range []*alert.Alert{a, alert.UnderMinISR} {
+		for _, id := range []int32{link.Follower, link.Leader} {
+			if i.configured.IsReported(reporting, BrokerCulprit(id, "")) {
+				return id
+			}
+		}
 	}
-	return link.Follower
+	return link.Leader
 }
 
 // StartOf returns since when a culprit of this poll has been causing an alert's condition.
