@@ -40,6 +40,10 @@ func checkLaggingReplicas(d *detect.Detector) {
 		return d.Snapshot.Finished.Sub(d.Snapshot.Broker(id).Probe.Connected) < cluster.CatchUpPeriod
 	}
 	mayHaveMissedRestart := isNew || wasUnreadable || slices.ContainsFunc(followersOf(suspects), hasReconnected)
+	// The followers keep up with other leaders, so waiting only helps if many brokers have restarted unseen.
+	if len(suspects.Leaders) > 0 {
+		mayHaveMissedRestart = wasUnreadable
+	}
 	mayBeRestarted := func(b cluster.Broker) bool { return mayHaveRestarted(d, b) }
 	if mayHaveMissedRestart && slices.ContainsFunc(d.Snapshot.Brokers, mayBeRestarted) {
 		p.Advice = waitIfRestarted
@@ -78,8 +82,6 @@ func explainLag(d *detect.Detector, p *detect.Finding, suspects replication.Susp
 	links := cluster.DescribeLinks(suspects.Links)
 	switch {
 	case len(suspects.Leaders) > 0:
-		// The followers keep up with other leaders, so waiting is not the first step.
-		p.Advice = advice.Advice{}
 		blameLeaders(d, p, suspects.Leaders)
 		if len(suspects.Followers) > 0 {
 			p.Also("; replicas on "+followers+" are out of sync too", cluster.ClaimOutOfSync, suspects.Followers...)
