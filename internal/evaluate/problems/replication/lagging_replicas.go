@@ -233,21 +233,17 @@ func mentionElection(d *detect.Detector, p *detect.Finding) {
 	}
 }
 
-// reassignmentReason explains why a reassignment keeps a partition below its minimum ISR. It only speaks of new
-// replicas in Kafka 2.4 and later, because earlier releases do not record which replicas are new.
-func reassignmentReason(d *detect.Detector, t *cluster.Topic, p *cluster.Partition) (string, cluster.Claim) {
-	waiting := slices.DeleteFunc(slices.Clone(p.Adding), p.InISR)
-	if !d.Snapshot.IsOlderThan("2.4") {
-		reason := fmt.Sprintf("a reassignment is adding replicas to %s, "+
-			"and min.insync.replicas=%d applies even before the new replicas are in sync", cluster.NameOf(t, p), t.MinISR)
-		return reason, cluster.Claim{ID: cluster.ClaimNewReplica, Nodes: waiting}
+// addReassignmentReason explains why a reassignment keeps a partition below its minimum ISR. Releases before Kafka 2.4
+// do not record which replicas are new, so it then claims neither that they are new nor that they have fallen behind.
+func addReassignmentReason(d *detect.Detector, problem *detect.Finding, t *cluster.Topic, p *cluster.Partition) {
+	if d.Snapshot.IsOlderThan("2.4") {
+		problem.Reason += fmt.Sprintf("the reassignment of %s is waiting for replicas that are not in sync, "+
+			"and min.insync.replicas=%d applies in the meantime", cluster.NameOf(t, p), t.MinISR)
+		return
 	}
-	reason := fmt.Sprintf("the reassignment of %s is waiting for replicas that are out of sync, "+
-		"and min.insync.replicas=%d applies in the meantime", cluster.NameOf(t, p), t.MinISR)
-	if i := slices.IndexFunc(waiting, d.Snapshot.IsUnregistered); i >= 0 {
-		return reason, cluster.Claim{ID: cluster.ClaimUnregistered, Nodes: []int32{waiting[i]}}
-	}
-	return reason, cluster.Claim{ID: cluster.ClaimOutOfSync, Nodes: waiting}
+	reason := fmt.Sprintf("a reassignment is adding replicas to %s, "+
+		"and min.insync.replicas=%d applies even before the new replicas are in sync", cluster.NameOf(t, p), t.MinISR)
+	problem.Also(reason, cluster.ClaimNewReplica, cluster.NewReplicas(p)...)
 }
 
 // explainReassignment names a partition that is below its minimum ISR only because its new replicas are not in sync yet.
@@ -256,18 +252,19 @@ func explainReassignment(d *detect.Detector, problem *detect.Finding, hasOtherCa
 		if len(p.Adding) == 0 || len(p.MissingReplicas()) > 0 || p.Health(t.MinISROf(p), nil) != cluster.PartitionUnderMinISR {
 			continue
 		}
-		reason, claim := reassignmentReason(d, t, p)
 		if hasOtherCause {
-			problem.Also("; "+reason, claim.ID, claim.Nodes...)
+			problem.Reason += "; "
 		} else {
 			problem.Text = "Topic " + t.Name + " is below its minimum ISR during a reassignment"
-			problem.Because(reason, claim.ID, claim.Nodes...)
+			problem.Reason = ""
+			problem.Claims = nil
 			problem.Advice = advice.Advice{}
 			// In these releases, followers that cannot reach their leader may look like new replicas.
 			if d.Snapshot.IsOlderThan("2.4") {
 				problem.Advice = checkListener([]int32{p.Leader})
 			}
 		}
+		addReassignmentReason(d, problem, t, p)
 		if !t.StrictMinISR {
 			problem.Effects = append(problem.Effects, cluster.Effect{Text: "consumers are not receiving new messages from these partitions"})
 		}
