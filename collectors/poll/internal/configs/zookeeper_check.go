@@ -41,15 +41,18 @@ type zooKeeperCheck struct {
 	hasAskedAll bool
 }
 
-// LacksZooKeeper reports whether the brokers have been waiting for ZooKeeper for too long, and still are.
-func (p *Reader) LacksZooKeeper() bool {
+// AwaitsZooKeeper reports whether a broker has yet to answer a request that reads ZooKeeper.
+func (p *Reader) AwaitsZooKeeper() bool {
 	z := &p.zooKeeper
 	z.collect()
 	// A broker denies a request without reading ZooKeeper, so a timeout has another cause.
-	if z.isDenied {
-		return false
-	}
-	return len(z.unanswered) > 0 && z.hasAskedAll && time.Since(z.unanswered[0].sent) >= maxElectionTime
+	return !z.isDenied && len(z.unanswered) > 0
+}
+
+// LacksZooKeeper reports whether the brokers have been waiting for ZooKeeper for too long, and still are.
+func (p *Reader) LacksZooKeeper() bool {
+	z := &p.zooKeeper
+	return p.AwaitsZooKeeper() && z.hasAskedAll && time.Since(z.unanswered[0].sent) >= maxElectionTime
 }
 
 // Close ends the requests that have outlasted their poll.
