@@ -35,6 +35,8 @@ type Counters struct {
 	lostBeforeUpgrade []string
 	// electableSince is nil until a poll has read the leaders.
 	electableSince map[cluster.PartitionName]time.Time
+	// reordered contains when each partition got another preferred leader, until reorderTime has passed.
+	reordered map[cluster.PartitionName]time.Time
 }
 
 // NewCounters returns counters without history.

@@ -13,6 +13,10 @@ import (
 // is the default of Kafka's leader.imbalance.per.broker.percentage.
 const imbalanceThreshold = 0.10
 
+// reorderTime is how long a partition whose replicas were reordered may wait for its election before it counts.
+// Otherwise the moment between the two requests of elect --reorder would prolong a recurring imbalance.
+const reorderTime = 15 * time.Second
+
 // observeImbalance updates which brokers are imbalanced, and since when. It changes nothing if that is unknown.
 func (c *Counters) observeImbalance(s *cluster.Snapshot) {
 	h := &s.History
@@ -52,6 +56,7 @@ func (c *Counters) findElectable(s *cluster.Snapshot) (byPartition map[cluster.P
 	byPartition = map[cluster.PartitionName]time.Time{}
 	byBroker = map[int32][]time.Time{}
 	leaders = map[int32]bool{}
+	reordered := map[cluster.PartitionName]time.Time{}
 	registered := s.RegisteredBrokers()
 	metadata, _ := s.Metadata.Get()
 	for t, p := range metadata.Partitions() {
@@ -64,7 +69,12 @@ func (c *Counters) findElectable(s *cluster.Snapshot) (byPartition map[cluster.P
 			continue
 		}
 		name := cluster.NameOf(t, p)
-		since := c.electableSince[name]
+		reorderedAt := c.reorderedAt(t, p, s.Finished)
+		if s.Finished.Sub(reorderedAt).Abs() < reorderTime {
+			reordered[name] = reorderedAt
+			continue
+		}
+		since := cmp.Or(c.electableSince[name], reorderedAt)
 		// The state file has one time per broker, or in 0.7.0 and earlier, one for the cluster.
 		if c.electableSince == nil && slices.Contains(c.before.Electable, preferred) {
 			since = cmp.Or(c.before.ElectableSince[preferred], c.before.ImbalanceSince)
@@ -77,5 +87,16 @@ func (c *Counters) findElectable(s *cluster.Snapshot) (byPartition map[cluster.P
 		byBroker[preferred] = append(byBroker[preferred], since)
 		leaders[p.Leader] = true
 	}
+	c.reordered = reordered
 	return byPartition, byBroker, leaders
+}
+
+// reorderedAt returns when the leader of a partition stopped being the preferred one, or zero unless that was recent.
+func (c *Counters) reorderedAt(t *cluster.Topic, p *cluster.Partition, now time.Time) time.Time {
+	if old := c.ends.Topic(t.Name).Partition(p.ID); old != nil {
+		if preferred, ok := old.Preferred(); ok && preferred == p.Leader {
+			return now
+		}
+	}
+	return c.reordered[cluster.NameOf(t, p)]
 }
