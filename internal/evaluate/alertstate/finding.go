@@ -76,6 +76,8 @@ type Finding struct {
 	ObjectiveSeverity string
 	// EarlierStarts contains the conditions that are known to be older than the first poll that has found them.
 	EarlierStarts map[string]time.Time
+	// MayStartEarlier is true if a later poll may still add to EarlierStarts.
+	MayStartEarlier bool
 	// DelayStart replaces the start of the problem's own alert while that is pending, unless it is zero. The problem is
 	// then tolerated from that start.
 	DelayStart time.Time

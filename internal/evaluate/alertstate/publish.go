@@ -50,7 +50,8 @@ func (r *round) publish(p *Finding) {
 		p.Decision.Time = fired.First
 	}
 	if r.now.Before(worst.Fires) {
-		p.Decision.OrEarlier = r.mayAddUp[AlertKey{Name: worst.For, Subject: r.members[keyOf(worst.AlertState)][0].Subject}]
+		mayAddUp := r.mayAddUp[AlertKey{Name: worst.For, Subject: r.members[keyOf(worst.AlertState)][0].Subject}]
+		p.Decision.OrEarlier = mayAddUp || p.MayStartEarlier
 	} else {
 		// Without its state file, evenkeel cannot know for how long the alert had been firing before.
 		p.Decision.OrEarlier = p.OrEarlier && worst.Start.Sub(r.began) <= eventSpread
