@@ -45,6 +45,11 @@ func (t *truth) showsZooKeeperLoss() bool {
 	if t.IsZooKeeperConfigured {
 		return true
 	}
+	// Brokers in KRaft mode never read ZooKeeper. This ends as soon as one of the others is running again.
+	readsZooKeeper := func(b *broker) bool { return b.UsesZooKeeper() && !b.IsStopped() }
+	if t.IsMigrating && !slices.ContainsFunc(t.Brokers, readsZooKeeper) {
+		return false
+	}
 	// A request that breaks shows nothing about ZooKeeper.
 	failure, fails := t.Failures[simulation.DescribeConfigs]
 	if fails && !errors.Is(failure.Err, simulation.ErrHangs) {
