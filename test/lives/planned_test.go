@@ -99,10 +99,19 @@ func (l *life) awaitApproval(nodes []node) {
 		if isReady && l.approves(published.Snapshot, nodes, true) {
 			return
 		}
-		if time.Since(began) > time.Minute+slack {
+		if time.Since(began) > time.Minute+slack && !slices.ContainsFunc(slices.Concat(l.truth.roles()...), l.isOutOfTurn) {
 			l.violate("planned work has to wait", "no yes for node %s, and %s", l.truth.nameOf(nodes[0]), l.evenkeel.report())
 		}
 	}
+}
+
+// isOutOfTurn reports whether the jobs have restarted a node three times in a row, most recently within the last hour.
+// These restarts count as failures for restart checks, and no announcement may lift that.
+func (l *life) isOutOfTurn(n node) bool {
+	l.Lock()
+	defer l.Unlock()
+	r := l.truth.lastRestart(n)
+	return r != nil && r.isOutOfTurn && time.Since(r.stopped) < time.Hour
 }
 
 func (l *life) mustSucceed(o outcome) {
