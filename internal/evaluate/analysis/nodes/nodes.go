@@ -153,7 +153,9 @@ func (t *Tracker) addRestartViews(s *cluster.Snapshot) {
 	}
 	s.History.CatchingUp = map[int32]bool{}
 	for id, since := range s.History.RegisteredSince {
-		if t.broker(id).ongoing() != nil && s.Finished.Sub(since) < cluster.CatchUpPeriod {
+		// Like alert delays, this counts in whole seconds. Otherwise KafkaUnderReplicated could fire one poll before the
+		// critical alert that covers it.
+		if t.broker(id).ongoing() != nil && s.Finished.Sub(since.Truncate(time.Second)) < cluster.CatchUpPeriod {
 			s.History.CatchingUp[id] = true
 		}
 	}
