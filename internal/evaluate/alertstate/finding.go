@@ -22,6 +22,10 @@ type Detection struct {
 	Delay func(name, subject string) time.Duration
 	// Sees reports whether the snapshot has the data in which the checks would find a problem.
 	Sees func(*cluster.Problem) bool
+	// Refutes reports whether the snapshot shows that a problem does not cause an alert, even if Sees is false. It may be nil.
+	Refutes func(p *cluster.Problem, name string) bool
+	// UpdateEffects updates the effects that can still be checked while their problem cannot. It may be nil.
+	UpdateEffects func(*cluster.Problem)
 	// Observe returns the culprits of one of a problem's conditions. It may be nil.
 	Observe func(*Finding, cluster.AlertState) []Observation
 	// Implies returns the alert and the culprit of a failure that a problem implies, or "". It may be nil.
@@ -41,6 +45,10 @@ type Detection struct {
 }
 
 func (d *Detection) ignores(key cluster.ProblemKey) bool { return d.Ignores != nil && d.Ignores(key) }
+
+func (d *Detection) refutes(p *cluster.Problem, name string) bool {
+	return d.Refutes != nil && d.Refutes(p, name)
+}
 
 // alertOf returns the settings of an alert for one subject.
 func (d *Detection) alertOf(key AlertKey) alert.Alert {

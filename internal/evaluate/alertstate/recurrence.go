@@ -122,7 +122,7 @@ func (f *failure) advance(d *Detection, isPresent, isFirstPoll bool) bool {
 	absence := now.Sub(f.last().End)
 	f.IsRecurring = f.Sample != nil && alert.MayRecur(a) && (f.IsRecurring || f.hasHeldEnough(d, a))
 	if f.IsRecurring && absence-f.Unwatched >= quietDelays*a.After {
-		f.IsRecurring = !d.Sees(f.Sample)
+		f.IsRecurring = !f.isWatched(d)
 	}
 	if !f.IsRecurring && (!isPresent || !alert.MayRecur(a)) {
 		f.recurrence = recurrence{}
@@ -131,6 +131,11 @@ func (f *failure) advance(d *Detection, isPresent, isFirstPoll bool) bool {
 		f.Last = d.Snapshot.Finished
 	}
 	return !f.isOver(d.Snapshot.Finished) || alert.MayRecur(a) && absence < windowDelays*a.After
+}
+
+// isWatched reports whether the snapshot would show a recurring failure.
+func (f *failure) isWatched(d *Detection) bool {
+	return d.Sees(f.Sample) || d.refutes(f.Sample, f.Alert)
 }
 
 // countUnwatched keeps the time in which evenkeel could not check a recurring failure from counting as an occurrence, and
@@ -144,7 +149,7 @@ func (f *failure) countUnwatched(d *Detection, isPresent, isFirstPoll bool) {
 		f.last().End = f.UncheckedSince
 		f.Unwatched = d.Snapshot.Started.Sub(f.UncheckedSince)
 		f.UncheckedSince = time.Time{}
-	case !d.Sees(f.Sample), isFirstPoll && sinceLastPoll > maxRestart:
+	case !f.isWatched(d), isFirstPoll && sinceLastPoll > maxRestart:
 		f.Unwatched += sinceLastPoll
 	}
 }

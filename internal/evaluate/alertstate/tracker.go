@@ -86,7 +86,7 @@ func (t *Tracker) Update(d *Detection) Result {
 }
 
 // match continues the problems of the last poll. A problem that the snapshot has no data for is kept, with Observed set
-// to false, and so are its conditions.
+// to false, and so are the conditions that the snapshot does not refute.
 func (t *Tracker) match(d *Detection) (present, fresh, resolved []*Finding) {
 	s := d.Snapshot
 	conditions := mergeAlerts(t.present, false)
@@ -160,6 +160,7 @@ func (t *Tracker) resolve(d *Detection, now time.Time) (kept, resolved []*Findin
 				d.markUnchecked(&p.Problem)
 			}
 		case isKept && !d.Sees(&p.Problem) && !p.isDismissed(d.Alerts, now):
+			p.followEffects(d)
 			d.markUnchecked(&p.Problem)
 		default:
 			delete(t.current, key)
@@ -175,6 +176,24 @@ func (t *Tracker) resolve(d *Detection, now time.Time) (kept, resolved []*Findin
 		kept = append(kept, p)
 	}
 	return kept, resolved
+}
+
+// followEffects updates the effects of a problem that cannot be checked, and removes the alerts for those that have ended.
+func (p *Finding) followEffects(d *Detection) {
+	if d.UpdateEffects != nil {
+		d.UpdateEffects(&p.Problem)
+	}
+	isRefuted := func(a cluster.AlertState) bool { return d.refutes(&p.Problem, a.Name) }
+	if !slices.ContainsFunc(p.Alerts, isRefuted) {
+		return
+	}
+	p.Alerts = slices.DeleteFunc(slices.Clone(p.Alerts), isRefuted)
+	if len(p.Alerts) == 0 {
+		p.Severity = cluster.SeverityInfo
+		return
+	}
+	p.Alert = p.Alerts[0].Name
+	p.Severity = max(p.Severity, problemSeverity(&p.Alerts[0]))
 }
 
 // isDismissed reports whether somebody has disabled the least severe alert of a problem that has long been unchecked.

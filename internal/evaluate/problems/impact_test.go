@@ -1,6 +1,7 @@
 package problems_test
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/evaluate/alertstate"
 	"github.com/evenkeel/evenkeel/internal/evaluate/problems"
 	"github.com/evenkeel/evenkeel/internal/testutil/clustertest"
 	"github.com/evenkeel/evenkeel/internal/testutil/problemstest"
@@ -177,4 +179,73 @@ func TestEffectNames(t *testing.T) {
 	e := n.Effect("%d offline", n.Count)
 	clustertest.Equal(t, "effect", e.String(), "5 offline (t-0, t-1, t-2 and 2 more)")
 	clustertest.Equal(t, "effect without names", cluster.Effect{Text: "x"}.String(), "x")
+}
+
+// withOfflineReplicas returns a partition on three brokers. The offline replicas are unknown if nil, and minISR if 0.
+func withOfflineReplicas(at time.Duration, minISR int, isr, offline []int32) *cluster.Snapshot {
+	p := clustertest.Part(0, []int32{1, 2, 3}, 1, isr)
+	p.Offline = offline
+	topic := clustertest.WithMinISR(clustertest.Topic("t", p), minISR)
+	if minISR == 0 {
+		topic.LastMinISR = 2
+	}
+	metadata := clustertest.Metadata(topic, clustertest.OnBrokers("u", 1, 3))
+	metadata.OfflineReplicasKnown = offline != nil
+	return clustertest.NewSnapshot(at, metadata, clustertest.Alive(1), clustertest.Alive(2), clustertest.Alive(3))
+}
+
+// Broker 3 has a failed log directory, which the second poll cannot check.
+func TestEffectsOfUncheckedProblem(t *testing.T) {
+	key := cluster.KindLogDir.OfBroker(3)
+	for name, c := range map[string]struct {
+		next          *cluster.Snapshot
+		keepsEffects  bool
+		rejectsWrites bool
+	}{
+		"writes succeed":         {next: withOfflineReplicas(time.Minute, 2, []int32{1, 2}, nil)},
+		"writes still fail":      {next: withOfflineReplicas(time.Minute, 2, []int32{1}, nil), rejectsWrites: true},
+		"minimum is unknown":     {next: withOfflineReplicas(time.Minute, 0, []int32{1}, nil), rejectsWrites: true},
+		"partitions are unknown": {next: clustertest.Unreadable(time.Minute, errors.New("timeout")), keepsEffects: true, rejectsWrites: true},
+	} {
+		for _, restarts := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, ", restart ", restarts), func(t *testing.T) {
+				first := withOfflineReplicas(0, 2, []int32{1}, []int32{3})
+				first.Broker(3).LogDirs = []cluster.LogDir{{Path: "/a", Failed: true}}
+				w := problemstest.NewWatched()
+				w.Poll(first)
+				clustertest.Equal(t, "severity at first", first.Problem(key).Severity, cluster.SeverityCritical)
+				if restarts {
+					w.Restart(t, c.next.Started)
+				}
+				next := *c.next
+				w.Poll(&next)
+				p := next.Problem(key)
+				if p == nil || p.Observed {
+					t.Fatalf("want an unchecked problem, got %v", p)
+				}
+				clustertest.Equal(t, "has effects", len(p.Effects) > 0, c.keepsEffects)
+				clustertest.Equal(t, "is critical", p.Severity == cluster.SeverityCritical, c.keepsEffects)
+				state, isActive := alertstate.AlertStates(next.Problems)[alertstate.AlertKey{Name: alert.UnderMinISR.Name}]
+				clustertest.Equal(t, "rejects writes", isActive, c.rejectsWrites)
+				clustertest.Equal(t, "keeps its start", state.Start.Equal(first.Finished), c.rejectsWrites)
+			})
+		}
+	}
+}
+
+// Writes keep failing because of a log directory, and then succeed while the directory cannot be checked.
+func TestRecurringEffectOfUncheckedProblem(t *testing.T) {
+	w := problemstest.NewWatched()
+	for minute := range 60 {
+		at := time.Duration(minute) * time.Minute
+		s := withOfflineReplicas(at, 2, []int32{1, 2}, nil)
+		if minute < 20 {
+			s = withOfflineReplicas(at, 2, []int32{1, 2}[:1+minute%2], []int32{3})
+			s.Broker(3).LogDirs = []cluster.LogDir{{Path: "/a", Failed: true}}
+		}
+		w.Poll(s)
+		if minute == 19 || minute == 59 {
+			clustertest.Equal(t, fmt.Sprint("fires in minute ", minute), problemstest.IsFiring(s, alert.UnderMinISR), minute == 19)
+		}
+	}
 }

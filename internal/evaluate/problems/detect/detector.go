@@ -101,6 +101,9 @@ func (d *Detector) detection() *alertstate.Detection {
 		IsPlanned: d.isPlanned,
 		Ignores:   d.ignores,
 		Exclusion: func(key cluster.ProblemKey) string { return exclusions[d.kinds.Of(key).Subject] },
+
+		Refutes:       d.refutes,
+		UpdateEffects: d.updateEffects,
 	}
 	if d.PartitionsKnown() || d.KnowsOnlyLeaders() {
 		detection.Masked = d.Impacts.offline

@@ -37,7 +37,7 @@ type Impact struct {
 	shares map[share]*cluster.Names
 }
 
-// effects returns the effects, the most important first.
+// effects returns the effects, the most important first. Each has a list, by which updateEffects recognizes it.
 func (i *Impact) effects() (all []cluster.Effect) {
 	add := func(list cluster.EffectList, names cluster.Names, format, subject string) {
 		if names.Count > 0 {
@@ -53,15 +53,17 @@ func (i *Impact) effects() (all []cluster.Effect) {
 	if i.assumedMinISR > 0 {
 		all = append(all, cluster.Effect{
 			Text: "this assumes min.insync.replicas=" + cluster.Count(i.assumedMinISR) + " for topics whose configs evenkeel may not read",
+			Of:   partitions,
 		})
 	}
 	if i.accepted > 0 {
 		all = append(all, cluster.Effect{
 			Text: "risks.accept suppresses alerts for " + cluster.Plural(i.accepted, "offline partition", "offline partitions") + " until KafkaBrokerDown fires",
+			Of:   partitions,
 		})
 	}
 	if n := i.announcedOffline + i.announcedUnderMinISR; n > 0 {
-		all = append(all, cluster.Effect{Text: "risks.accept suppresses alerts for " + cluster.Partitions(n, "", "") + " during the maintenance"})
+		all = append(all, cluster.Effect{Text: "risks.accept suppresses alerts for " + cluster.Partitions(n, "", "") + " during the maintenance", Of: partitions})
 	}
 	return all
 }

@@ -3,6 +3,7 @@ package detect
 import (
 	"slices"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/read/kafka"
 )
@@ -24,6 +25,40 @@ func SeesAssignment(d *Detector, _ *cluster.Problem) bool {
 // SeesAllPartitions reports whether a partition without a leader would be noticed.
 func (d *Detector) SeesAllPartitions() bool {
 	return d.PartitionsKnown() && d.Snapshot.Summary.Unreadable == 0 && !d.Snapshot.HiddenTopics
+}
+
+// seesImpact reports whether a problem has effects on partitions that can be checked even if the problem itself cannot.
+func (d *Detector) seesImpact(p *cluster.Problem) bool {
+	// If the state of the partitions is the problem itself, only its kind knows which data it needs.
+	isOwnAlert := func(a *alert.Alert) bool { return alert.NeedsPartitions(*a) }
+	return d.PartitionsKnown() && !slices.ContainsFunc(d.kinds.Of(p.Key).Alerts, isOwnAlert)
+}
+
+// refutes reports whether an alert is for an effect on partitions that a problem no longer has.
+func (d *Detector) refutes(p *cluster.Problem, name string) bool {
+	if !d.seesImpact(p) {
+		return false
+	}
+	switch name {
+	case alert.Offline.Name:
+		return d.Impacts.Of(p.Key).Offline.Count == 0
+	case alert.UnderMinISR.Name:
+		return d.Impacts.Of(p.Key).UnderMinISR.Count == 0
+	case alert.UnderReplicated.Name:
+		return d.Impacts.Of(p.Key).Size() == 0
+	}
+	return false
+}
+
+// updateEffects replaces a problem's earlier effects on partitions and their groups with the current ones.
+func (d *Detector) updateEffects(p *cluster.Problem) {
+	isImpact := func(e cluster.Effect) bool { return e.Of != "" }
+	if !slices.ContainsFunc(p.Effects, isImpact) || !d.seesImpact(p) {
+		return
+	}
+	i := d.Impacts.Of(p.Key)
+	p.Effects = append(i.effects(), slices.DeleteFunc(slices.Clone(p.Effects), isImpact)...)
+	p.Size = i.Size()
 }
 
 // ItsBroker applies a function to the broker of a problem. If the snapshot lacks the broker, it may have been removed.
