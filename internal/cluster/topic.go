@@ -25,9 +25,12 @@ type Topic struct {
 	MinISRByBroker map[int32]int
 	// LastMinISR is the last known value, if MinISR is unknown and a partition is still below that value.
 	LastMinISR int
-	// StrictMinISR is true if MinISR also applies to partitions with fewer replicas, as up to Kafka 3.6.
+	// StrictMinISR is true if MinISR also applies to partitions with fewer replicas, as up to Kafka 3.6. During
+	// an upgrade, it is true if that holds for any broker; see [IsMinISRStrict].
 	StrictMinISR bool
-	Settings     TopicSettings
+	// CapsMinISR contains the brokers that are known to limit MinISR to the number of replicas.
+	CapsMinISR map[int32]bool
+	Settings   TopicSettings
 	// Logs covers the replicas on the brokers whose log directories are known.
 	Logs TopicLogs
 	// AssumedLogs are estimates for the replicas that are missing from Logs; see [AssumeLogs].
@@ -68,12 +71,16 @@ func (t *Topic) MinISROf(p *Partition) int { return t.minISRAt(p, p.Leader) }
 // minISRAt returns the minimum ISR of a partition under some leader. For NoLeader, it is the highest of all brokers.
 func (t *Topic) minISRAt(p *Partition, leader int32) int {
 	minISR := cmp.Or(t.MinISRByBroker[leader], t.MinISR)
-	if t.StrictMinISR {
+	if IsMinISRStrict(t, leader) {
 		return minISR
 	}
 	// This is Kafka's Partition.effectiveMinIsr.
 	return min(minISR, len(p.Replicas))
 }
+
+// IsMinISRStrict reports whether a leader also applies the minimum ISR to partitions with fewer replicas. If the leader
+// or its release is unknown, the oldest broker counts.
+func IsMinISRStrict(t *Topic, leader int32) bool { return t.StrictMinISR && !t.CapsMinISR[leader] }
 
 // Same returns whether t and o are the same topic and not a deleted and a recreated one. If
 // neither IDs nor znodes can be compared, it returns true with certain set to false.

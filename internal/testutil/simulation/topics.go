@@ -245,14 +245,16 @@ func (c *Cluster) HasLeader(p *Partition) bool {
 }
 
 // IsUnderMinISR reports whether the leader of a partition rejects writes. From Kafka 3.7 on, the minimum is at most
-// the number of replicas. During an upgrade, the model assumes the worst leader that is registered.
+// the number of replicas. Only the leader's release counts.
 func (c *Cluster) IsUnderMinISR(p *Partition) bool {
+	if p.Leader == cluster.NoLeader {
+		return false
+	}
 	minISR := p.Topic.MinISR
-	isOld := func(b *Broker) bool { return b.IsRegistered && cluster.OlderRelease(b.Identity.Release, "3.7") }
-	if minISR > len(p.Replicas) && !slices.ContainsFunc(c.Brokers, isOld) {
+	if minISR > len(p.Replicas) && !cluster.OlderRelease(c.Brokers[p.Leader].Identity.Release, "3.7") {
 		minISR = len(p.Replicas)
 	}
-	return p.Leader != cluster.NoLeader && len(p.ISR) < minISR
+	return len(p.ISR) < minISR
 }
 
 // produce appends the messages that are due, and deletes the segments that are too old.

@@ -36,6 +36,8 @@ type Round struct {
 	ZooKeeper ZooKeeper
 	Configs   Configs
 
+	// KnownBrokers has what each broker reported when it last responded. It must not be changed.
+	KnownBrokers activity.KnownBrokers
 	// MovingTopics contains the topics with a reassignment.
 	MovingTopics map[string]bool
 	// Distrusted contains the brokers for which another one may be answering.

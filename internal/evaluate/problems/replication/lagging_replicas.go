@@ -265,7 +265,7 @@ func explainReassignment(d *detect.Detector, problem *detect.Finding, hasOtherCa
 			}
 		}
 		addReassignmentReason(d, problem, t, p)
-		if !t.StrictMinISR {
+		if !cluster.IsMinISRStrict(t, p.Leader) {
 			problem.Effects = append(problem.Effects, cluster.Effect{Text: "consumers are not receiving new messages from these partitions"})
 		}
 		first := advice.Do("await reassignment", "Wait until the reassignment is complete.")
