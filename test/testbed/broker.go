@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 )
 
@@ -28,6 +27,11 @@ func (c *Cluster) addBrokers(ctx context.Context, java string) error {
 	}
 	c.kafkaClasspath = filepath.Join(jars, "*")
 	c.java = java
+	if c.spec.Meter {
+		if err := c.compileMeter(ctx); err != nil {
+			return err
+		}
+	}
 	c.nodes.clusterID = newClusterID()
 	if c.release.kraft() {
 		c.nodes.formatted, err = c.formattedData(ctx)
@@ -100,8 +104,7 @@ func (c *Cluster) newBroker(plan brokerPlan) (s *Server, listeners []string, err
 	if err := errors.Join(err, writeProperties(file, properties)); err != nil {
 		return nil, nil, err
 	}
-	options := slices.Concat(c.brokerOptions(), c.jmxOptions(s))
-	s.process = c.newProcess(plan.name, plan.subdir, javaCommand(c.java, c.log4j, c.kafkaClasspath, options, "kafka.Kafka", file))
+	s.process = c.newProcess(plan.name, plan.subdir, c.brokerCommand(s, file))
 	s.canStart = func(ctx context.Context) error { return c.registry.unregistered(ctx, plan.id) }
 	s.ready = func(ctx context.Context) error {
 		if err := logHasStarted(s.process); err != nil {

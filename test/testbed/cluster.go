@@ -26,6 +26,7 @@ type Cluster struct {
 	java           string
 	clockLibrary   string // with Spec.MovableClocks
 	diskLibrary    string // with Spec.HangingDisks
+	meterClasses   string // with Spec.Meter
 	kafkaClasspath string
 	ports          portSet
 	zookeepers     []*Server

@@ -33,7 +33,7 @@ const (
 type Listener struct {
 	// Name is the listener name in capitals, such as "SECURE".
 	Name string
-	// Protocol is SSL, SASL_PLAINTEXT or SASL_SSL.
+	// Protocol is PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.
 	Protocol string
 	// ClientAuth requires a client certificate of the cluster's PKI, for SSL and SASL_SSL.
 	ClientAuth bool

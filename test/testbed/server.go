@@ -16,6 +16,7 @@ type Server struct {
 	addr      string
 	adminAddr string
 	jmxAddr   string
+	meterAddr string
 	// ip is the address of a broker with Spec.SeparateHosts.
 	ip string
 	// secureAddr is the TLS address of a ZooKeeper server, if it has one.

@@ -64,6 +64,8 @@ type Spec struct {
 	ZooKeeperProperties map[string]string
 	// JMX enables Server.Gauges for brokers.
 	JMX bool
+	// Meter enables Cluster.Loads, in Kafka 3.9 and later.
+	Meter bool
 	// BrokerOptions are additional JVM flags of brokers.
 	BrokerOptions []string
 	// Listeners are additional listeners of every broker for clients that authenticate.

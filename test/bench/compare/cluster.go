@@ -14,20 +14,18 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-const (
-	brokers            = 3
-	topics             = 285
-	partitionsPerTopic = 70
-	// Each group has committed offsets in one topic.
-	groups = 1000
-	// The first groups, one per topic, have no members and never commit again.
-	deadGroups = topics
-)
+// idleListener has no clients. It shows how much CPU time network threads need without any requests.
+const idleListener = "IDLE"
 
-// startCluster starts the cluster and creates its topics and committed offsets.
-func startCluster(ctx context.Context) (c *testbed.Cluster, err error) {
+// startCluster starts the cluster with a listener for each exporter, and creates its topics and committed offsets.
+func startCluster(ctx context.Context, release string, s scene, exporters []exporter) (c *testbed.Cluster, err error) {
+	listeners := []testbed.Listener{{Name: idleListener, Protocol: "PLAINTEXT"}}
+	for _, e := range exporters {
+		listeners = append(listeners, testbed.Listener{Name: e.listener, Protocol: "PLAINTEXT"})
+	}
 	c, err = testbed.Start(ctx, testbed.Spec{
-		Kafka: "3.9.2", Brokers: brokers, ZooKeepers: 1, SessionTimeout: 30 * time.Second, Log: os.Stderr,
+		Kafka: release, Brokers: s.brokers, ZooKeepers: 1, SessionTimeout: 30 * time.Second, Log: os.Stderr,
+		Meter: true, Listeners: listeners,
 		// The testbed turns off the optimizing compiler, which makes every request more expensive than in production.
 		BrokerOptions:    []string{"-Xms1g", "-Xmx1g", "-XX:TieredStopAtLevel=4"},
 		ZooKeeperOptions: []string{"-Xmx512m"},
@@ -39,6 +37,8 @@ func startCluster(ctx context.Context) (c *testbed.Cluster, err error) {
 			"offsets.topic.num.partitions":     "50",
 			"offsets.topic.replication.factor": "1",
 			"log.cleaner.enable":               "false",
+			// Idle network threads would only add noise.
+			"num.network.threads": "1",
 		},
 	})
 	if err != nil {
@@ -53,31 +53,33 @@ func startCluster(ctx context.Context) (c *testbed.Cluster, err error) {
 		return nil, errors.Join(err, c.Stop())
 	}
 	defer client.Close()
-	if err := fill(client); err != nil {
+	if err := fill(client, s); err != nil {
 		return nil, errors.Join(err, c.Stop())
 	}
 	return c, nil
 }
 
-func fill(client sarama.Client) error {
+func fill(client sarama.Client, s scene) error {
 	admin, err := sarama.NewClusterAdminFromClient(client)
 	if err != nil {
 		return err
 	}
-	for i := range topics {
-		err := admin.CreateTopic(topicName(i), &sarama.TopicDetail{NumPartitions: partitionsPerTopic, ReplicationFactor: 1}, false)
+	for i := range s.topics {
+		err := admin.CreateTopic(topicName(i), &sarama.TopicDetail{NumPartitions: s.partitions, ReplicationFactor: 1}, false)
 		if err != nil {
 			return err
 		}
 	}
-	for i := range groups {
+	for i := range s.groups {
 		request := &sarama.OffsetCommitRequest{
 			Version:                 7,
 			ConsumerGroup:           fmt.Sprintf("shop-consumer-%04d", i),
 			ConsumerGroupGeneration: sarama.GroupGenerationUndefined,
 		}
-		for partition := range int32(partitionsPerTopic) {
-			request.AddBlock(topicName(i%topics), partition, 0, sarama.ReceiveTime, "")
+		for _, topic := range s.topicsOf(i) {
+			for partition := range s.partitions {
+				request.AddBlock(topicName(topic), partition, 0, sarama.ReceiveTime, "")
+			}
 		}
 		if err := commit(client, request); err != nil {
 			return err

@@ -4,9 +4,11 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"os"
@@ -21,50 +23,109 @@ import (
 
 const (
 	interval = 15 * time.Second
-	// During the warm-up, an exporter fills its caches, and the brokers optimize their code.
-	warmUp = 6 * time.Minute
-	// The measurement includes two rounds of the work that evenkeel does every five minutes.
-	duration = 10 * time.Minute
+	// warmUpRounds is the number of scrapes and polls in a warm-up, however long that is.
+	warmUpRounds = 24
 )
 
 type exporter struct {
 	name    string
 	command string
+	// listener is the brokers' listener that only this exporter uses.
+	listener string
 }
 
-// measure runs the exporter and returns its row of the table.
-func (e exporter) measure(ctx context.Context, c *testbed.Cluster) (string, error) {
+// result contains an exporter's rows of the two tables.
+type result struct {
+	ownCosts   string
+	brokerLoad string
+}
+
+// start starts the exporter, and returns its process and the URL of its metrics.
+func (e exporter) start(ctx context.Context, c *testbed.Cluster) (*exec.Cmd, string, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		return "", err
+		return nil, "", err
 	}
 	listen := listener.Addr().String()
 	_ = listener.Close()
 	state, err := os.MkdirTemp(c.Dir(), "state-")
 	if err != nil {
-		return "", err
+		return nil, "", err
 	}
 	cmd := exec.CommandContext(ctx, "sh", "-c", "exec "+e.command)
-	cmd.Env = append(os.Environ(), "BROKER="+c.Bootstrap()[0], "ZOOKEEPER="+c.ZooKeeperConnect(), "LISTEN="+listen, "STATE_DIRECTORY="+state)
+	cmd.Env = append(os.Environ(), "BROKER="+c.Listener(e.listener)[0], "ZOOKEEPER="+c.ZooKeeperConnect(), "LISTEN="+listen, "STATE_DIRECTORY="+state)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	if err := cmd.Start(); err != nil {
-		return "", err
+	return cmd, "http://" + listen + "/metrics", cmd.Start()
+}
+
+func kill(cmd *exec.Cmd) {
+	_ = cmd.Process.Kill()
+	_ = cmd.Wait()
+}
+
+// measure runs the exporter for the warm-up and the measurement.
+func (e exporter) measure(ctx context.Context, c *testbed.Cluster, s scene) (result, error) {
+	cmd, url, err := e.start(ctx, c)
+	if err != nil {
+		return result{}, err
 	}
-	defer func() {
-		_ = cmd.Process.Kill()
-		_ = cmd.Wait()
-	}()
-	url := "http://" + listen + "/metrics"
-	for started := time.Now(); time.Since(started) < warmUp && ctx.Err() == nil; {
-		time.Sleep(interval)
+	defer kill(cmd)
+	for started := time.Now(); time.Since(started) < s.warmUp && ctx.Err() == nil; {
+		time.Sleep(s.warmUp / warmUpRounds)
 		// The exporter may not be listening yet. An error that lasts fails the measurement.
 		_, _ = scrape(ctx, url)
 	}
-	return e.row(ctx, cmd.Process.Pid, url)
+	before, err := e.loads(c)
+	if err != nil {
+		return result{}, err
+	}
+	started := time.Now()
+	row, err := e.row(ctx, cmd.Process.Pid, url, s.duration)
+	if err != nil {
+		return result{}, err
+	}
+	after, err := e.loads(c)
+	if err != nil {
+		return result{}, err
+	}
+	return result{ownCosts: row, brokerLoad: e.loadRows(subtract(after, before), time.Since(started).Seconds()/interval.Seconds())}, nil
+}
+
+// loads returns what the exporter has cost the brokers so far.
+func (e exporter) loads(c *testbed.Cluster) (map[string]testbed.Load, error) {
+	own, ownErr := c.Loads(e.listener)
+	idle, idleErr := c.Loads(idleListener)
+	return subtract(own, idle), cmp.Or(ownErr, idleErr)
+}
+
+func subtract(a, b map[string]testbed.Load) map[string]testbed.Load {
+	difference := map[string]testbed.Load{}
+	for request, load := range a {
+		difference[request] = testbed.Load{Requests: load.Requests - b[request].Requests, CPU: load.CPU - b[request].CPU}
+	}
+	return difference
+}
+
+// loadRows returns the brokers' load per interval: the total, and each request type, the most expensive first.
+func (e exporter) loadRows(loads map[string]testbed.Load, intervals float64) string {
+	var total testbed.Load
+	for _, load := range loads {
+		total.Requests += load.Requests
+		total.CPU += load.CPU
+	}
+	loads["total"] = total
+	var rows strings.Builder
+	for _, request := range slices.SortedFunc(maps.Keys(loads), func(a, b string) int { return cmp.Compare(loads[b].CPU, loads[a].CPU) }) {
+		load := loads[request]
+		if load.CPU > 0 {
+			fmt.Fprintf(&rows, "| %s | %s | %.1f | %.1f ms |\n", e.name, request, float64(load.Requests)/intervals, load.CPU.Seconds()*1000/intervals)
+		}
+	}
+	return rows.String()
 }
 
 // row scrapes the running exporter for the duration of a measurement.
-func (e exporter) row(ctx context.Context, pid int, url string) (string, error) {
+func (e exporter) row(ctx context.Context, pid int, url string, duration time.Duration) (string, error) {
 	before, err := testbed.CPU(pid)
 	if err != nil {
 		return "", err

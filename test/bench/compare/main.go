@@ -1,9 +1,8 @@
 //go:build linux
 
-// Command compare measures what evenkeel and other exporters cost on a busy real cluster with 19,950
-// partitions and 1,000 consumer groups. The exporters run side by side, and are scraped every 15
-// seconds for ten minutes. Arguments are the commands of other exporters, in which $BROKER, $ZOOKEEPER
-// and $LISTEN are replaced by addresses:
+// Command compare measures what evenkeel and other exporters need for themselves on a busy real cluster, and what
+// their requests cost the brokers. The exporters run side by side, and are scraped every 15 seconds. Arguments are the
+// commands of other exporters, in which $BROKER, $ZOOKEEPER and $LISTEN are replaced by addresses:
 //
 //	go run ./test/bench/compare 'kafka_exporter --kafka.server=$BROKER --web.listen-address=$LISTEN'
 package main
@@ -11,6 +10,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -25,8 +25,11 @@ import (
 )
 
 func main() {
+	release := flag.String("kafka", "3.9.2", "the Kafka `release`: 3.9.2 with ZooKeeper, or 4.4.0")
+	name := flag.String("scene", "large", "large for 19,950 partitions and 1,000 groups, or lagging for 2,000 partitions and 200 groups")
+	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := run(ctx, os.Args[1:])
+	err := run(ctx, *release, *name, flag.Args())
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "compare:", err)
@@ -34,7 +37,11 @@ func main() {
 	}
 }
 
-func run(ctx context.Context, others []string) error {
+func run(ctx context.Context, release, sceneName string, others []string) error {
+	s, ok := scenes[sceneName]
+	if !ok {
+		return fmt.Errorf("there is no scene %q; see -help", sceneName)
+	}
 	dir, err := os.MkdirTemp("", "evenkeel-compare-")
 	if err != nil {
 		return err
@@ -48,28 +55,38 @@ func run(ctx context.Context, others []string) error {
 	exporters := []exporter{
 		{name: "evenkeel", command: evenkeel},
 		{name: "evenkeel --no-metrics.per-partition", command: evenkeel + " --no-metrics.per-partition"},
+		{name: "evenkeel --metrics.minimal", command: evenkeel + " --metrics.minimal"},
 	}
 	for _, command := range others {
 		exporters = append(exporters, exporter{name: command, command: command})
 	}
+	// An exporter that works per scrape warms up the brokers' code when it is scraped more often. evenkeel has to poll.
+	warmer := exporter{command: fmt.Sprintf("%s --poll.interval=%[2]v --poll.timeout=%[2]v", evenkeel, s.warmUp/warmUpRounds), listener: "WARMER"}
+	for i := range exporters {
+		exporters[i].listener = fmt.Sprint("EXPORTER", i)
+	}
 
-	c, err := startCluster(ctx)
+	c, err := startCluster(ctx, release, s, append(exporters, warmer))
 	if err != nil {
 		return err
 	}
 	defer func() { _ = c.Stop() }()
-	err = whileBusy(ctx, c, func(ctx context.Context) error { return printExporterCosts(ctx, c, exporters) })
-	if err != nil {
-		return err
-	}
-	// The brokers' CPU time varies too much under the workload to subtract it.
-	return printRequestCosts(c)
+	return whileBusy(ctx, c, s, func(ctx context.Context) error {
+		warmUp, cancel := context.WithTimeout(ctx, s.warmUp)
+		defer cancel()
+		cmd, _, err := warmer.start(warmUp, c)
+		if err != nil {
+			return err
+		}
+		defer kill(cmd)
+		return printCosts(ctx, c, s, exporters)
+	})
 }
 
 // whileBusy runs the workload until f returns.
-func whileBusy(ctx context.Context, c *testbed.Cluster, f func(context.Context) error) error {
-	w, err := newWorkload(c.Bootstrap()[0])
-	defer w.client.close()
+func whileBusy(ctx context.Context, c *testbed.Cluster, s scene, f func(context.Context) error) error {
+	w, err := newWorkload(c.Bootstrap()[0], s)
+	defer w.close()
 	if err != nil {
 		return fmt.Errorf("workload: %w", err)
 	}
@@ -86,18 +103,18 @@ func whileBusy(ctx context.Context, c *testbed.Cluster, f func(context.Context) 
 	return cmp.Or(<-failed, err)
 }
 
-func printExporterCosts(ctx context.Context, c *testbed.Cluster, exporters []exporter) error {
-	rows := make([]string, len(exporters))
+func printCosts(ctx context.Context, c *testbed.Cluster, s scene, exporters []exporter) error {
+	results := make([]result, len(exporters))
 	running, ctx := errgroup.WithContext(ctx)
 	for i, e := range exporters {
 		running.Go(func() error {
 			// Exporters that work at the same moment slow each other down, which adds noise to their CPU time.
 			time.Sleep(interval * time.Duration(i) / time.Duration(len(exporters)))
-			row, err := e.measure(ctx, c)
+			r, err := e.measure(ctx, c, s)
 			if err != nil {
 				return fmt.Errorf("%s: %w", e.name, err)
 			}
-			rows[i] = row
+			results[i] = r
 			return nil
 		})
 	}
@@ -105,8 +122,12 @@ func printExporterCosts(ctx context.Context, c *testbed.Cluster, exporters []exp
 		return err
 	}
 	fmt.Println("| exporter | scrapes | CPU time per scrape | median scrape | mean resident memory | series |\n|---|---|---|---|---|---|")
-	for _, row := range rows {
-		fmt.Println(row)
+	for _, r := range results {
+		fmt.Println(r.ownCosts)
+	}
+	fmt.Printf("\n| exporter | request type | requests per %[1]v | brokers' CPU time per %[1]v |\n|---|---|---|---|\n", interval)
+	for _, r := range results {
+		fmt.Print(r.brokerLoad)
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
+	"io"
 	"math/rand/v2"
 	"net"
 	"os"
@@ -20,34 +21,36 @@ import (
 )
 
 const (
-	// In each period, most partitions get one batch of at most maxBatch messages, and each live group commits.
-	period   = 5 * time.Second
+	// In each period, most partitions get one batch of at most maxBatch messages, and each live group commits. The
+	// period does not divide the interval. Otherwise each exporter would always see the same phase of the workload.
+	period   = 4750 * time.Millisecond
 	maxBatch = 16
 	// One topic in idleEvery gets no messages.
 	idleEvery = 5
-	// One group in stuckEvery keeps committing the same offsets.
-	stuckEvery = 100
-	// The first batch in each partition has this age, so a group that has not read it looks retired.
-	firstBatchAge = 48 * time.Hour
 )
 
 // workload keeps a cluster busy. The only member of each live group commits the end offsets that the producers last
 // heard of. Nothing is fetched.
 type workload struct {
-	client bareClient
+	scene
+	conns []net.Conn
 	// queues contains the requests of a period, by connection.
 	queues [][]func() error
-	ends   [topics][partitionsPerTopic]atomic.Int64
+	// ends contains the end offsets, by topic and partition.
+	ends [][]atomic.Int64
 
 	// planned is the number of requests in each period, and sent counts all of them.
 	planned int
 	sent    atomic.Int64
 }
 
-// newWorkload lets a member join each of the live groups that fill has created.
-func newWorkload(bootstrap string) (*workload, error) {
-	w := &workload{}
-	conn, err := w.client.dial(bootstrap)
+// newWorkload writes the backlog, and lets a member join each of the live groups that fill has created.
+func newWorkload(bootstrap string, s scene) (*workload, error) {
+	w := &workload{scene: s}
+	for range s.topics {
+		w.ends = append(w.ends, make([]atomic.Int64, s.partitions))
+	}
+	conn, err := w.dial(bootstrap)
 	if err != nil {
 		return w, err
 	}
@@ -70,9 +73,38 @@ func newWorkload(bootstrap string) (*workload, error) {
 	return w, nil
 }
 
+func (w *workload) dial(address string) (net.Conn, error) {
+	conn, err := net.DialTimeout("tcp", address, time.Minute)
+	if err == nil {
+		w.conns = append(w.conns, conn)
+	}
+	return conn, err
+}
+
+func (w *workload) close() {
+	for _, conn := range w.conns {
+		_ = conn.Close()
+	}
+}
+
 func exchange(conn net.Conn, request kmsg.Request, response kmsg.Response) error {
-	frame := kmsg.NewRequestFormatter(kmsg.FormatterClientID("workload")).AppendRequest(nil, request, 0)
-	return call{conn, frame}.decode(response)
+	if err := conn.SetDeadline(time.Now().Add(time.Minute)); err != nil {
+		return err
+	}
+	if _, err := conn.Write(kmsg.NewRequestFormatter(kmsg.FormatterClientID("workload")).AppendRequest(nil, request, 0)); err != nil {
+		return err
+	}
+	var size uint32
+	if err := binary.Read(conn, binary.BigEndian, &size); err != nil {
+		return err
+	}
+	answer := make([]byte, size)
+	if _, err := io.ReadFull(conn, answer); err != nil {
+		return err
+	}
+	// The header has the correlation ID, and no tagged fields.
+	const header = 5
+	return response.ReadFrom(answer[header:])
 }
 
 func errorOf(code int16) error {
@@ -84,7 +116,7 @@ func errorOf(code int16) error {
 
 // addProducer adds one request for each topic, with the partitions that a broker leads.
 func (w *workload) addProducer(address string, broker int32, metadata *kmsg.MetadataResponse) error {
-	conn, err := w.client.dial(address)
+	conn, err := w.dial(address)
 	if err != nil {
 		return err
 	}
@@ -102,21 +134,23 @@ func (w *workload) addProducer(address string, broker int32, metadata *kmsg.Meta
 				led = append(led, p.Partition)
 			}
 		}
-		queue = append(queue, func() error { return w.produce(conn, topic, led) })
+		for i := range w.backlogBatches {
+			age := w.backlogAge - w.backlogAge*time.Duration(i)/time.Duration(w.backlogBatches)
+			if err := w.produce(conn, topic, led, time.Now().Add(-age)); err != nil {
+				return err
+			}
+		}
+		queue = append(queue, func() error { return w.produce(conn, topic, led, time.Now()) })
 	}
 	w.queues = append(w.queues, queue)
 	return nil
 }
 
-func (w *workload) produce(conn net.Conn, topic int, partitions []int32) error {
-	var sizes [partitionsPerTopic]int32
+func (w *workload) produce(conn net.Conn, topic int, partitions []int32, written time.Time) error {
+	sizes := make([]int32, w.partitions)
 	t := kmsg.ProduceRequestTopic{Topic: topicName(topic)}
 	for _, p := range partitions {
 		sizes[p] = 1 + rand.Int32N(maxBatch)
-		written := time.Now()
-		if w.ends[topic][p].Load() == 0 {
-			written = written.Add(-firstBatchAge)
-		}
 		t.Partitions = append(t.Partitions, kmsg.ProduceRequestTopicPartition{Partition: p, Records: emptyMessages(sizes[p], written)})
 	}
 	request := &kmsg.ProduceRequest{Version: 9, Acks: 1, TimeoutMillis: 30_000, Topics: []kmsg.ProduceRequestTopic{t}}
@@ -157,7 +191,7 @@ func emptyMessages(n int32, written time.Time) []byte {
 
 // addGroups adds one request for each live group that a broker coordinates.
 func (w *workload) addGroups(address string) error {
-	conn, err := w.client.dial(address)
+	conn, err := w.dial(address)
 	if err != nil {
 		return err
 	}
@@ -171,10 +205,10 @@ func (w *workload) addGroups(address string) error {
 		if _, err := fmt.Sscanf(g.Group, "shop-consumer-%d", &group); err != nil {
 			return err
 		}
-		if group < deadGroups {
+		if group < w.stoppedGroups {
 			continue
 		}
-		request, err := join(conn, g.Group, topicName(group%topics))
+		request, err := w.join(conn, g.Group, w.topicsOf(group))
 		if err != nil {
 			return fmt.Errorf("join %s: %w", g.Group, err)
 		}
@@ -184,12 +218,25 @@ func (w *workload) addGroups(address string) error {
 	return nil
 }
 
-// join makes a member the owner of all partitions of a topic, and returns its commit. It needs no heartbeats, because
-// a commit counts as one.
-func join(conn net.Conn, group, topic string) (*kmsg.OffsetCommitRequest, error) {
+// join makes a member the owner of all partitions of the topics, and returns its commit. It needs no heartbeats,
+// because a commit counts as one.
+func (w *workload) join(conn net.Conn, group string, topics []int) (*kmsg.OffsetCommitRequest, error) {
 	const session = 30 * 60 * 1000
 	instance := "member"
-	subscription := kmsg.ConsumerMemberMetadata{Topics: []string{topic}}
+	var subscription kmsg.ConsumerMemberMetadata
+	var assignment kmsg.ConsumerMemberAssignment
+	var commits []kmsg.OffsetCommitRequestTopic
+	for _, topic := range topics {
+		assigned := kmsg.ConsumerMemberAssignmentTopic{Topic: topicName(topic)}
+		committed := kmsg.OffsetCommitRequestTopic{Topic: topicName(topic)}
+		for p := range w.partitions {
+			assigned.Partitions = append(assigned.Partitions, p)
+			committed.Partitions = append(committed.Partitions, kmsg.OffsetCommitRequestTopicPartition{Partition: p, LeaderEpoch: -1})
+		}
+		subscription.Topics = append(subscription.Topics, topicName(topic))
+		assignment.Topics = append(assignment.Topics, assigned)
+		commits = append(commits, committed)
+	}
 	joined := &kmsg.JoinGroupResponse{Version: 6}
 	err := exchange(conn, &kmsg.JoinGroupRequest{
 		Version: 6, Group: group, InstanceID: &instance, SessionTimeoutMillis: session, RebalanceTimeoutMillis: session,
@@ -201,13 +248,6 @@ func join(conn net.Conn, group, topic string) (*kmsg.OffsetCommitRequest, error)
 	if err := errorOf(joined.ErrorCode); err != nil {
 		return nil, err
 	}
-	assigned := kmsg.ConsumerMemberAssignmentTopic{Topic: topic}
-	committed := kmsg.OffsetCommitRequestTopic{Topic: topic}
-	for p := range int32(partitionsPerTopic) {
-		assigned.Partitions = append(assigned.Partitions, p)
-		committed.Partitions = append(committed.Partitions, kmsg.OffsetCommitRequestTopicPartition{Partition: p, LeaderEpoch: -1})
-	}
-	assignment := kmsg.ConsumerMemberAssignment{Topics: []kmsg.ConsumerMemberAssignmentTopic{assigned}}
 	synced := &kmsg.SyncGroupResponse{Version: 4}
 	err = exchange(conn, &kmsg.SyncGroupRequest{
 		Version: 4, Group: group, Generation: joined.Generation, MemberID: joined.MemberID, InstanceID: &instance,
@@ -218,23 +258,31 @@ func join(conn net.Conn, group, topic string) (*kmsg.OffsetCommitRequest, error)
 	}
 	return &kmsg.OffsetCommitRequest{
 		Version: 8, Group: group, Generation: joined.Generation, MemberID: joined.MemberID, InstanceID: &instance,
-		Topics: []kmsg.OffsetCommitRequestTopic{committed},
+		Topics: commits,
 	}, errorOf(synced.ErrorCode)
 }
 
 func (w *workload) commit(conn net.Conn, group int, request *kmsg.OffsetCommitRequest) error {
-	if group%stuckEvery != 0 {
-		for p := range partitionsPerTopic {
-			request.Topics[0].Partitions[p].Offset = w.ends[group%topics][p].Load()
+	isSlow := group < w.stoppedGroups+w.slowGroups
+	for i, topic := range w.topicsOf(group) {
+		for p := range w.partitions {
+			committed := &request.Topics[i].Partitions[p]
+			offset := w.ends[topic][p].Load()
+			if isSlow {
+				offset = min(offset, committed.Offset+w.slowRate)
+			}
+			committed.Offset = offset
 		}
 	}
 	response := &kmsg.OffsetCommitResponse{Version: 8}
 	if err := exchange(conn, request, response); err != nil {
 		return err
 	}
-	for _, p := range response.Topics[0].Partitions {
-		if err := errorOf(p.ErrorCode); err != nil {
-			return fmt.Errorf("commit of %s: %w", request.Group, err)
+	for _, t := range response.Topics {
+		for _, p := range t.Partitions {
+			if err := errorOf(p.ErrorCode); err != nil {
+				return fmt.Errorf("commit of %s: %w", request.Group, err)
+			}
 		}
 	}
 	return nil
