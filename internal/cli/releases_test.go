@@ -43,6 +43,7 @@ func TestReleases(t *testing.T) {
 		"elections": eachFile("znode-state*.json", release.checkElectionState),
 		"rules":     release.checkRules,
 		"server":    eachFile("state*.json", release.checkServer),
+		"incidents": eachFile("state*.json", release.checkIncidents),
 	}
 	for _, folder := range folders {
 		for name, check := range checks {
@@ -148,7 +149,9 @@ func (r release) checkMetrics() {
 }
 
 const (
-	groupRoute = "/api/v1/clusters/NAME/groups/GROUP"
+	groupRoute     = "/api/v1/clusters/NAME/groups/GROUP"
+	incidentsRoute = "/api/v1/clusters/NAME/incidents"
+	incidentRoute  = "/api/v1/clusters/NAME/incidents/ID"
 	// The fields of restartRoute are checked by TestReleasedRestartFields in exporter/report.
 	restartRoute = "/api/v1/clusters/NAME/restart"
 )
@@ -158,6 +161,8 @@ var responses = map[string]reflect.Type{
 	"/api/v1/clusters":      reflect.TypeFor[struct{ Clusters []api.Cluster }](),
 	"/api/v1/clusters/NAME": reflect.TypeFor[api.Cluster](),
 	groupRoute:              reflect.TypeFor[api.GroupLag](),
+	incidentsRoute:          reflect.TypeFor[api.Incidents](),
+	incidentRoute:           reflect.TypeFor[api.Incident](),
 	"/api/v1/history/NAME":  reflect.TypeFor[api.History](),
 	"/api/v1/elections":     reflect.TypeFor[api.Elections](),
 	"/api/v1/alerts":        reflect.TypeFor[api.Alerts](),
@@ -247,12 +252,17 @@ func (r release) checkNothingLost(name string, loaded any) {
 	if slices.Contains(convertedReleases, filepath.Base(r.folder)) {
 		return
 	}
+	r.checkValuesKept(name, r.read(name), loaded)
+}
+
+// checkValuesKept checks that what was loaded from a JSON document encodes to all values of that document.
+func (r release) checkValuesKept(name string, stored []byte, loaded any) {
 	written, err := json.Marshal(loaded)
 	if err != nil {
 		r.Fatal(err)
 	}
 	kept := r.valuesByPath(written)
-	for path, want := range r.valuesByPath(r.read(name)) {
+	for path, want := range r.valuesByPath(stored) {
 		if got := kept[path]; got != want {
 			r.Errorf("%s: %s is %v, want %v", name, path, got, want)
 		}
@@ -322,8 +332,8 @@ func (r release) checkRules() {
 	}
 }
 
-// checkServer starts with the configuration and a state file of the release, and requests all
-// routes.
+// checkServer starts with the configuration, a state file and the incidents of the release, and requests
+// all routes.
 func (r release) checkServer(stateFile string) {
 	cfg, err := config.Parse("evenkeel.yml", r.read("evenkeel.yml"))
 	if err != nil {
@@ -333,6 +343,11 @@ func (r release) checkServer(stateFile string) {
 	cfg.Alerts.Evaluate = true
 	if err := os.WriteFile(cfg.StateFile, r.read(stateFile), 0o600); err != nil {
 		r.Fatal(err)
+	}
+	if r.hasIncidents() {
+		if err := os.WriteFile(cfg.StateFile+incidentsSuffix, r.read(stateFile+incidentsSuffix), 0o600); err != nil {
+			r.Fatal(err)
+		}
 	}
 	r.checkStateFile(stateFile, cfg.StateFile)
 	e, err := exporter.New(cfg, exporter.Options{Logger: slog.New(slog.DiscardHandler)})
@@ -353,10 +368,16 @@ func (r release) checkServer(stateFile string) {
 		case groupRoute:
 			// No group is known before the first poll.
 			want = http.StatusServiceUnavailable
+		case incidentRoute:
+			// No incident has the ID "ID". checkServedIncidents requests those that exist.
+			want = http.StatusNotFound
 		}
 		if response.Code != want {
 			r.Errorf("GET %s: %d %s", path, response.Code, response.Body)
 		}
+	}
+	if r.hasIncidents() {
+		r.checkServedIncidents(stateFile, handler)
 	}
 }
 
