@@ -99,6 +99,8 @@ var releasedLinks = []string{
 	"rebalance.md#uneven-leaders",
 	"reference/configuration.md#configuration-file",
 	"reference/configuration.md#flags",
+	"reference/connections.md#missing-acls",
+	"reference/releases.md#kafka-with-zookeeper-out-of-reach",
 	"releases.md#migration-to-kraft",
 	"risks.md#accept-a-risk",
 	"scaling.md#split-a-cluster-across-instances",

@@ -1,0 +1,745 @@
+---
+# Source: evenkeel/templates/serviceaccount.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: "evenkeel"
+  namespace: "monitoring"
+  labels: 
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+automountServiceAccountToken: false
+---
+# Source: evenkeel/templates/config.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: "evenkeel-prod-eu"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "prod-eu"
+data:
+  evenkeel.yml: |
+    alerts:
+      labels:
+        namespace: monitoring
+    clusters:
+    - kafka:
+        brokers:
+        - k1:9092
+      name: Prod_EU
+      rebalance:
+        batch_size: 12000000
+    state_file: /var/lib/evenkeel/state.json
+---
+# Source: evenkeel/templates/config.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: "evenkeel-prod-us"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "prod-us"
+data:
+  evenkeel.yml: |
+    alerts:
+      labels:
+        namespace: monitoring
+    clusters:
+    - kafka:
+        brokers:
+        - k2:9092
+      name: prod.us
+    state_file: /var/lib/evenkeel/state.json
+---
+# Source: evenkeel/templates/persistentvolumeclaim.yaml
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: "evenkeel-prod-eu-0-state"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "prod-eu"
+spec:
+  accessModes: 
+    - ReadWriteOnce
+  storageClassName: "fast"
+  resources:
+    requests: {storage: "1Gi"}
+---
+# Source: evenkeel/templates/persistentvolumeclaim.yaml
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: "evenkeel-prod-eu-1-state"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "prod-eu"
+spec:
+  accessModes: 
+    - ReadWriteOnce
+  storageClassName: "fast"
+  resources:
+    requests: {storage: "1Gi"}
+---
+# Source: evenkeel/templates/persistentvolumeclaim.yaml
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: "evenkeel-prod-us-0-state"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "prod-us"
+spec:
+  accessModes: 
+    - ReadWriteOnce
+  storageClassName: "fast"
+  resources:
+    requests: {storage: "1Gi"}
+---
+# Source: evenkeel/templates/persistentvolumeclaim.yaml
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: "evenkeel-prod-us-1-state"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "prod-us"
+spec:
+  accessModes: 
+    - ReadWriteOnce
+  storageClassName: "fast"
+  resources:
+    requests: {storage: "1Gi"}
+---
+# Source: evenkeel/templates/service.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: "evenkeel-prod-eu-0"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "prod-eu"
+spec:
+  type: ClusterIP
+  selector:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/component: "prod-eu"
+    evenkeel/shard: "0"
+  ports:
+    - {name: http, port: 9308, targetPort: http, protocol: TCP}
+---
+# Source: evenkeel/templates/service.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: "evenkeel-prod-eu-1"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "prod-eu"
+spec:
+  type: ClusterIP
+  selector:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/component: "prod-eu"
+    evenkeel/shard: "1"
+  ports:
+    - {name: http, port: 9308, targetPort: http, protocol: TCP}
+---
+# Source: evenkeel/templates/service.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: "evenkeel-prod-us-0"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "prod-us"
+spec:
+  type: ClusterIP
+  selector:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/component: "prod-us"
+    evenkeel/shard: "0"
+  ports:
+    - {name: http, port: 9308, targetPort: http, protocol: TCP}
+---
+# Source: evenkeel/templates/service.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: "evenkeel-prod-us-1"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "prod-us"
+spec:
+  type: ClusterIP
+  selector:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/component: "prod-us"
+    evenkeel/shard: "1"
+  ports:
+    - {name: http, port: 9308, targetPort: http, protocol: TCP}
+---
+# Source: evenkeel/templates/deployment.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: "evenkeel-prod-eu-0"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "prod-eu"
+spec:
+  replicas: 1
+  revisionHistoryLimit: 3
+  # Two pods cannot use the same state file.
+  strategy: {type: Recreate}
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: "evenkeel"
+      app.kubernetes.io/instance: "evenkeel"
+      app.kubernetes.io/component: "prod-eu"
+      evenkeel/shard: "0"
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: "evenkeel"
+        app.kubernetes.io/instance: "evenkeel"
+        app.kubernetes.io/version: "0.10.0"
+        app.kubernetes.io/part-of: evenkeel
+        app.kubernetes.io/managed-by: Helm
+        helm.sh/chart: evenkeel-0.10.0
+        app.kubernetes.io/component: "prod-eu"
+        evenkeel/shard: "0"
+      annotations:
+        # Replaces the pods if the configuration changes.
+        checksum/config: 5786a76e00d839502c00b87b9aaa92ef83e6b9b3894d4b777ac66d66730c87ae
+    spec:
+      serviceAccountName: "evenkeel"
+      # evenkeel does not use the API of Kubernetes. The token for an IAM role is another volume.
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext: 
+        fsGroup: 65532
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
+      terminationGracePeriodSeconds: 30
+      containers:
+        - name: evenkeel
+          image: "registry.example.org/evenkeel:0.10.0"
+          imagePullPolicy: IfNotPresent
+          env:
+            - name: EVENKEEL_CONFIG
+              value: /etc/evenkeel/config/evenkeel.yml
+          resources: 
+            limits:
+              memory: 384Mi
+            requests:
+              cpu: 50m
+              memory: 96Mi
+          securityContext: 
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          args: 
+            - --web.listen-address=:9308
+            - --shard=0/2
+            - --log.level=info
+            - --log.format=logfmt
+          ports:
+            - {name: http, containerPort: 9308, protocol: TCP}
+          livenessProbe:
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          # Not /-/ready: it fails until every cluster has been reached. A pod that starts during
+          # an outage must serve its metrics and status page, too.
+          readinessProbe:
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
+            periodSeconds: 5
+            timeoutSeconds: 3
+          volumeMounts: 
+            - {name: config, mountPath: /etc/evenkeel/config, readOnly: true}
+            - {name: state, mountPath: /var/lib/evenkeel}
+      volumes: 
+        - name: config
+          configMap: {name: "evenkeel-prod-eu"}
+        - name: state
+          persistentVolumeClaim: {claimName: "evenkeel-prod-eu-0-state"}
+---
+# Source: evenkeel/templates/deployment.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: "evenkeel-prod-eu-1"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "prod-eu"
+spec:
+  replicas: 1
+  revisionHistoryLimit: 3
+  # Two pods cannot use the same state file.
+  strategy: {type: Recreate}
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: "evenkeel"
+      app.kubernetes.io/instance: "evenkeel"
+      app.kubernetes.io/component: "prod-eu"
+      evenkeel/shard: "1"
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: "evenkeel"
+        app.kubernetes.io/instance: "evenkeel"
+        app.kubernetes.io/version: "0.10.0"
+        app.kubernetes.io/part-of: evenkeel
+        app.kubernetes.io/managed-by: Helm
+        helm.sh/chart: evenkeel-0.10.0
+        app.kubernetes.io/component: "prod-eu"
+        evenkeel/shard: "1"
+      annotations:
+        # Replaces the pods if the configuration changes.
+        checksum/config: 5786a76e00d839502c00b87b9aaa92ef83e6b9b3894d4b777ac66d66730c87ae
+    spec:
+      serviceAccountName: "evenkeel"
+      # evenkeel does not use the API of Kubernetes. The token for an IAM role is another volume.
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext: 
+        fsGroup: 65532
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
+      terminationGracePeriodSeconds: 30
+      containers:
+        - name: evenkeel
+          image: "registry.example.org/evenkeel:0.10.0"
+          imagePullPolicy: IfNotPresent
+          env:
+            - name: EVENKEEL_CONFIG
+              value: /etc/evenkeel/config/evenkeel.yml
+          resources: 
+            limits:
+              memory: 384Mi
+            requests:
+              cpu: 50m
+              memory: 96Mi
+          securityContext: 
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          args: 
+            - --web.listen-address=:9308
+            - --shard=1/2
+            - --log.level=info
+            - --log.format=logfmt
+          ports:
+            - {name: http, containerPort: 9308, protocol: TCP}
+          livenessProbe:
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          # Not /-/ready: it fails until every cluster has been reached. A pod that starts during
+          # an outage must serve its metrics and status page, too.
+          readinessProbe:
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
+            periodSeconds: 5
+            timeoutSeconds: 3
+          volumeMounts: 
+            - {name: config, mountPath: /etc/evenkeel/config, readOnly: true}
+            - {name: state, mountPath: /var/lib/evenkeel}
+      volumes: 
+        - name: config
+          configMap: {name: "evenkeel-prod-eu"}
+        - name: state
+          persistentVolumeClaim: {claimName: "evenkeel-prod-eu-1-state"}
+---
+# Source: evenkeel/templates/deployment.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: "evenkeel-prod-us-0"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "prod-us"
+spec:
+  replicas: 1
+  revisionHistoryLimit: 3
+  # Two pods cannot use the same state file.
+  strategy: {type: Recreate}
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: "evenkeel"
+      app.kubernetes.io/instance: "evenkeel"
+      app.kubernetes.io/component: "prod-us"
+      evenkeel/shard: "0"
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: "evenkeel"
+        app.kubernetes.io/instance: "evenkeel"
+        app.kubernetes.io/version: "0.10.0"
+        app.kubernetes.io/part-of: evenkeel
+        app.kubernetes.io/managed-by: Helm
+        helm.sh/chart: evenkeel-0.10.0
+        app.kubernetes.io/component: "prod-us"
+        evenkeel/shard: "0"
+      annotations:
+        # Replaces the pods if the configuration changes.
+        checksum/config: 3e6227aa400d82ba8922d0704fe4fb590b10ccaa11a1df3ce12ca3ba393255db
+    spec:
+      serviceAccountName: "evenkeel"
+      # evenkeel does not use the API of Kubernetes. The token for an IAM role is another volume.
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext: 
+        fsGroup: 65532
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
+      terminationGracePeriodSeconds: 30
+      containers:
+        - name: evenkeel
+          image: "registry.example.org/evenkeel:0.10.0"
+          imagePullPolicy: IfNotPresent
+          env:
+            - name: EVENKEEL_CONFIG
+              value: /etc/evenkeel/config/evenkeel.yml
+          resources: 
+            limits:
+              memory: 384Mi
+            requests:
+              cpu: 50m
+              memory: 96Mi
+          securityContext: 
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          args: 
+            - --web.listen-address=:9308
+            - --shard=0/2
+            - --log.level=info
+            - --log.format=logfmt
+          ports:
+            - {name: http, containerPort: 9308, protocol: TCP}
+          livenessProbe:
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          # Not /-/ready: it fails until every cluster has been reached. A pod that starts during
+          # an outage must serve its metrics and status page, too.
+          readinessProbe:
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
+            periodSeconds: 5
+            timeoutSeconds: 3
+          volumeMounts: 
+            - {name: config, mountPath: /etc/evenkeel/config, readOnly: true}
+            - {name: state, mountPath: /var/lib/evenkeel}
+      volumes: 
+        - name: config
+          configMap: {name: "evenkeel-prod-us"}
+        - name: state
+          persistentVolumeClaim: {claimName: "evenkeel-prod-us-0-state"}
+---
+# Source: evenkeel/templates/deployment.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: "evenkeel-prod-us-1"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "prod-us"
+spec:
+  replicas: 1
+  revisionHistoryLimit: 3
+  # Two pods cannot use the same state file.
+  strategy: {type: Recreate}
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: "evenkeel"
+      app.kubernetes.io/instance: "evenkeel"
+      app.kubernetes.io/component: "prod-us"
+      evenkeel/shard: "1"
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: "evenkeel"
+        app.kubernetes.io/instance: "evenkeel"
+        app.kubernetes.io/version: "0.10.0"
+        app.kubernetes.io/part-of: evenkeel
+        app.kubernetes.io/managed-by: Helm
+        helm.sh/chart: evenkeel-0.10.0
+        app.kubernetes.io/component: "prod-us"
+        evenkeel/shard: "1"
+      annotations:
+        # Replaces the pods if the configuration changes.
+        checksum/config: 3e6227aa400d82ba8922d0704fe4fb590b10ccaa11a1df3ce12ca3ba393255db
+    spec:
+      serviceAccountName: "evenkeel"
+      # evenkeel does not use the API of Kubernetes. The token for an IAM role is another volume.
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext: 
+        fsGroup: 65532
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
+      terminationGracePeriodSeconds: 30
+      containers:
+        - name: evenkeel
+          image: "registry.example.org/evenkeel:0.10.0"
+          imagePullPolicy: IfNotPresent
+          env:
+            - name: EVENKEEL_CONFIG
+              value: /etc/evenkeel/config/evenkeel.yml
+          resources: 
+            limits:
+              memory: 384Mi
+            requests:
+              cpu: 50m
+              memory: 96Mi
+          securityContext: 
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          args: 
+            - --web.listen-address=:9308
+            - --shard=1/2
+            - --log.level=info
+            - --log.format=logfmt
+          ports:
+            - {name: http, containerPort: 9308, protocol: TCP}
+          livenessProbe:
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          # Not /-/ready: it fails until every cluster has been reached. A pod that starts during
+          # an outage must serve its metrics and status page, too.
+          readinessProbe:
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
+            periodSeconds: 5
+            timeoutSeconds: 3
+          volumeMounts: 
+            - {name: config, mountPath: /etc/evenkeel/config, readOnly: true}
+            - {name: state, mountPath: /var/lib/evenkeel}
+      volumes: 
+        - name: config
+          configMap: {name: "evenkeel-prod-us"}
+        - name: state
+          persistentVolumeClaim: {claimName: "evenkeel-prod-us-1-state"}
+---
+# Source: evenkeel/templates/test.yaml
+apiVersion: v1
+kind: Pod
+metadata:
+  name: "evenkeel-prod-eu-test"
+  namespace: "monitoring"
+  labels: 
+    app.kubernetes.io/instance: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: evenkeel
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/version: 0.10.0
+    helm.sh/chart: evenkeel-0.10.0
+  annotations:
+    helm.sh/hook: test
+    helm.sh/hook-delete-policy: before-hook-creation
+spec:
+  restartPolicy: Never
+  serviceAccountName: "evenkeel"
+  # evenkeel does not use the API of Kubernetes. The token for an IAM role is another volume.
+  automountServiceAccountToken: false
+  enableServiceLinks: false
+  securityContext: 
+    fsGroup: 65532
+    runAsNonRoot: true
+    seccompProfile:
+      type: RuntimeDefault
+  containers:
+    - name: check
+      args: [check]
+      image: "registry.example.org/evenkeel:0.10.0"
+      imagePullPolicy: IfNotPresent
+      env:
+        - name: EVENKEEL_CONFIG
+          value: /etc/evenkeel/config/evenkeel.yml
+      resources: 
+        limits:
+          memory: 384Mi
+        requests:
+          cpu: 50m
+          memory: 96Mi
+      securityContext: 
+        allowPrivilegeEscalation: false
+        capabilities:
+          drop:
+          - ALL
+        readOnlyRootFilesystem: true
+      volumeMounts: 
+        - {name: config, mountPath: /etc/evenkeel/config, readOnly: true}
+        - {name: state, mountPath: /var/lib/evenkeel}
+  volumes: 
+    - name: config
+      configMap: {name: "evenkeel-prod-eu"}
+    - name: state
+      emptyDir: {sizeLimit: "1Gi"}
+---
+# Source: evenkeel/templates/test.yaml
+apiVersion: v1
+kind: Pod
+metadata:
+  name: "evenkeel-prod-us-test"
+  namespace: "monitoring"
+  labels: 
+    app.kubernetes.io/instance: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: evenkeel
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/version: 0.10.0
+    helm.sh/chart: evenkeel-0.10.0
+  annotations:
+    helm.sh/hook: test
+    helm.sh/hook-delete-policy: before-hook-creation
+spec:
+  restartPolicy: Never
+  serviceAccountName: "evenkeel"
+  # evenkeel does not use the API of Kubernetes. The token for an IAM role is another volume.
+  automountServiceAccountToken: false
+  enableServiceLinks: false
+  securityContext: 
+    fsGroup: 65532
+    runAsNonRoot: true
+    seccompProfile:
+      type: RuntimeDefault
+  containers:
+    - name: check
+      args: [check]
+      image: "registry.example.org/evenkeel:0.10.0"
+      imagePullPolicy: IfNotPresent
+      env:
+        - name: EVENKEEL_CONFIG
+          value: /etc/evenkeel/config/evenkeel.yml
+      resources: 
+        limits:
+          memory: 384Mi
+        requests:
+          cpu: 50m
+          memory: 96Mi
+      securityContext: 
+        allowPrivilegeEscalation: false
+        capabilities:
+          drop:
+          - ALL
+        readOnlyRootFilesystem: true
+      volumeMounts: 
+        - {name: config, mountPath: /etc/evenkeel/config, readOnly: true}
+        - {name: state, mountPath: /var/lib/evenkeel}
+  volumes: 
+    - name: config
+      configMap: {name: "evenkeel-prod-us"}
+    - name: state
+      emptyDir: {sizeLimit: "1Gi"}

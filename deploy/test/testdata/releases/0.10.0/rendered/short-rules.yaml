@@ -1,0 +1,836 @@
+---
+# Source: evenkeel/templates/poddisruptionbudget.yaml
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: "evenkeel-0"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "all"
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: "evenkeel"
+      app.kubernetes.io/instance: "evenkeel"
+      app.kubernetes.io/component: "all"
+      evenkeel/shard: "0"
+---
+# Source: evenkeel/templates/poddisruptionbudget.yaml
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: "evenkeel-1"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "all"
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: "evenkeel"
+      app.kubernetes.io/instance: "evenkeel"
+      app.kubernetes.io/component: "all"
+      evenkeel/shard: "1"
+---
+# Source: evenkeel/templates/serviceaccount.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: "evenkeel"
+  namespace: "monitoring"
+  labels: 
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+automountServiceAccountToken: false
+---
+# Source: evenkeel/templates/config.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: "evenkeel"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "all"
+data:
+  evenkeel.yml: |
+    alerts:
+      labels:
+        namespace: monitoring
+    clusters:
+    - kafka:
+        brokers:
+        - kafka:9092
+      name: default
+    state_file: /var/lib/evenkeel/state.json
+---
+# Source: evenkeel/templates/service.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: "evenkeel-0"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "all"
+spec:
+  type: ClusterIP
+  selector:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/component: "all"
+    evenkeel/shard: "0"
+  ports:
+    - {name: http, port: 9308, targetPort: http, protocol: TCP}
+---
+# Source: evenkeel/templates/service.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: "evenkeel-1"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "all"
+spec:
+  type: ClusterIP
+  selector:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/component: "all"
+    evenkeel/shard: "1"
+  ports:
+    - {name: http, port: 9308, targetPort: http, protocol: TCP}
+---
+# Source: evenkeel/templates/deployment.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: "evenkeel-0"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "all"
+spec:
+  replicas: 2
+  revisionHistoryLimit: 3
+  strategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}
+  # The old pod keeps running until the new one has polled Kafka and taken over a pause of elections.
+  # This leaves time for two failed polls.
+  minReadySeconds: 60
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: "evenkeel"
+      app.kubernetes.io/instance: "evenkeel"
+      app.kubernetes.io/component: "all"
+      evenkeel/shard: "0"
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: "evenkeel"
+        app.kubernetes.io/instance: "evenkeel"
+        app.kubernetes.io/version: "0.10.0"
+        app.kubernetes.io/part-of: evenkeel
+        app.kubernetes.io/managed-by: Helm
+        helm.sh/chart: evenkeel-0.10.0
+        app.kubernetes.io/component: "all"
+        evenkeel/shard: "0"
+      annotations:
+        # Replaces the pods if the configuration changes.
+        checksum/config: bc692cfd9874bb3cf03332318ce409cf8b899132373823bedaea46eaa0f63003
+    spec:
+      serviceAccountName: "evenkeel"
+      # evenkeel does not use the API of Kubernetes. The token for an IAM role is another volume.
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext: 
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
+      terminationGracePeriodSeconds: 30
+      containers:
+        - name: evenkeel
+          image: "registry.example.org/evenkeel:0.10.0"
+          imagePullPolicy: IfNotPresent
+          env:
+            - name: EVENKEEL_CONFIG
+              value: /etc/evenkeel/config/evenkeel.yml
+            - {name: EVENKEEL_STATE_EPHEMERAL_DIR, value: /var/lib/evenkeel}
+            - {name: EVENKEEL_STATE_SHARE, value: "true"}
+          resources: 
+            limits:
+              memory: 384Mi
+            requests:
+              cpu: 50m
+              memory: 96Mi
+          securityContext: 
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          args: 
+            - --web.listen-address=:9308
+            - --shard=0/2
+            - --log.level=info
+            - --log.format=logfmt
+          ports:
+            - {name: http, containerPort: 9308, protocol: TCP}
+          livenessProbe:
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          # Not /-/ready: it fails until every cluster has been reached. A pod that starts during
+          # an outage must serve its metrics and status page, too.
+          readinessProbe:
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
+            periodSeconds: 5
+            timeoutSeconds: 3
+          volumeMounts: 
+            - {name: config, mountPath: /etc/evenkeel/config, readOnly: true}
+            - {name: state, mountPath: /var/lib/evenkeel}
+      volumes: 
+        - name: config
+          configMap: {name: "evenkeel"}
+        - name: state
+          emptyDir: {sizeLimit: "1Gi"}
+---
+# Source: evenkeel/templates/deployment.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: "evenkeel-1"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/component: "all"
+spec:
+  replicas: 2
+  revisionHistoryLimit: 3
+  strategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}
+  # The old pod keeps running until the new one has polled Kafka and taken over a pause of elections.
+  # This leaves time for two failed polls.
+  minReadySeconds: 60
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: "evenkeel"
+      app.kubernetes.io/instance: "evenkeel"
+      app.kubernetes.io/component: "all"
+      evenkeel/shard: "1"
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: "evenkeel"
+        app.kubernetes.io/instance: "evenkeel"
+        app.kubernetes.io/version: "0.10.0"
+        app.kubernetes.io/part-of: evenkeel
+        app.kubernetes.io/managed-by: Helm
+        helm.sh/chart: evenkeel-0.10.0
+        app.kubernetes.io/component: "all"
+        evenkeel/shard: "1"
+      annotations:
+        # Replaces the pods if the configuration changes.
+        checksum/config: bc692cfd9874bb3cf03332318ce409cf8b899132373823bedaea46eaa0f63003
+    spec:
+      serviceAccountName: "evenkeel"
+      # evenkeel does not use the API of Kubernetes. The token for an IAM role is another volume.
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext: 
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
+      terminationGracePeriodSeconds: 30
+      containers:
+        - name: evenkeel
+          image: "registry.example.org/evenkeel:0.10.0"
+          imagePullPolicy: IfNotPresent
+          env:
+            - name: EVENKEEL_CONFIG
+              value: /etc/evenkeel/config/evenkeel.yml
+            - {name: EVENKEEL_STATE_EPHEMERAL_DIR, value: /var/lib/evenkeel}
+            - {name: EVENKEEL_STATE_SHARE, value: "true"}
+          resources: 
+            limits:
+              memory: 384Mi
+            requests:
+              cpu: 50m
+              memory: 96Mi
+          securityContext: 
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          args: 
+            - --web.listen-address=:9308
+            - --shard=1/2
+            - --log.level=info
+            - --log.format=logfmt
+          ports:
+            - {name: http, containerPort: 9308, protocol: TCP}
+          livenessProbe:
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          # Not /-/ready: it fails until every cluster has been reached. A pod that starts during
+          # an outage must serve its metrics and status page, too.
+          readinessProbe:
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
+            periodSeconds: 5
+            timeoutSeconds: 3
+          volumeMounts: 
+            - {name: config, mountPath: /etc/evenkeel/config, readOnly: true}
+            - {name: state, mountPath: /var/lib/evenkeel}
+      volumes: 
+        - name: config
+          configMap: {name: "evenkeel"}
+        - name: state
+          emptyDir: {sizeLimit: "1Gi"}
+---
+# Source: evenkeel/templates/prometheusrule.yaml
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: "evenkeel"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+spec:
+  # evenkeel decides when an alert fires. To change a delay, threshold, severity or label, set
+  # alerts.overrides.NAME in its configuration. Only annotations, templates and EvenkeelAbsent need new rules.
+  #
+  # Alerts keep the labels of the target. If replicas differ in more than instance and pod, drop these
+  # labels with alert_relabel_configs. Some rules wait while another instance disagrees.
+  #
+  # Annotations share no variables, so each one finds its text in three steps: $key selects the alert,
+  # $texts keeps the replicas that fire it, and topk takes the current text, or else the last one.
+  groups:
+  - name: "evenkeel"
+    rules:
+    - alert: KafkaMetadataLost
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMetadataLost"})
+      keep_firing_for: 5m
+      annotations:
+        <<: &diagnosis1
+          description: |-
+            {{ $key := "fallback_for=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
+            {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+            {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+              {{ $text := label "explanation" . -}}
+              {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
+              {{ $figures := printf "kafka_problem_figure{%s,instance=%q}" $key (label "instance" .) -}}
+              {{ range printf "max by (figure, unit) (%s or last_over_time(%[1]s[5m]) unless on () (%s))" $figures $texts | query | sortByLabel "figure" -}}
+                {{ label "figure" . }}: {{ if eq (label "unit" .) "seconds" }}{{ value . | humanizeDuration }}
+                {{- else if eq (label "unit" .) "bytes" }}{{ value . | humanize }}B{{ else }}{{ value . | printf "%.0f" }}{{ end }}
+              {{- println }}{{ end -}}
+              Do: {{ label "first_step" . }}
+            {{ else }}For the diagnosis, see the status page or run evenkeel check.
+            {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
+          problem_url: |-
+            {{ $key := "fallback_for=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
+            {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+            {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+              {{ label "problem_url" . }}{{ end }}
+          runbook_url: |-
+            {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
+            {{ $key := "fallback_for=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
+            {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+            {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+              {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
+          summary: |-
+            {{ $key := "fallback_for=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
+            {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+            {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+              {{ label "summary" . }}
+            {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+    - alert: KafkaClusterUnreachable
+      expr: |-
+        min without (instance, pod) (kafka_alert_firing{alert="KafkaClusterUnreachable"})
+        unless on (kafka_cluster, cluster) (
+          (kafka_cluster_reachable == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"})
+          and on (instance, kafka_cluster) kafka_cluster_health
+          unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaClusterUnreachable"}
+          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: ZooKeeperQuorumLost
+      expr: |-
+        min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperQuorumLost"})
+        unless on (kafka_cluster, cluster) (
+          (zk_ensemble_has_quorum == 1 or kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"})
+          and on (instance, kafka_cluster) kafka_cluster_health
+          unless on (instance, kafka_cluster) kafka_alert_firing{alert="ZooKeeperQuorumLost"}
+          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaStatusUnknown
+      expr: |-
+        min without (instance, pod) (kafka_alert_firing{alert="KafkaStatusUnknown"})
+        unless on (kafka_cluster, cluster) (
+          (min by (kafka_cluster, cluster, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"})
+          and on (instance, kafka_cluster) kafka_cluster_health
+          unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaStatusUnknown"}
+          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaOfflinePartitions
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaOfflinePartitions"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaUnderMinISR
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderMinISR"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaNoController
+      expr: |-
+        min without (instance, pod) (kafka_alert_firing{alert="KafkaNoController"})
+        unless on (kafka_cluster, cluster) (
+          (kafka_quorum_leader_id >= 0 or kafka_problem_start_timestamp_seconds{alert="KafkaNoController"})
+          and on (instance, kafka_cluster) kafka_cluster_health
+          unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaNoController"}
+          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaMetadataOutdated
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMetadataOutdated"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaUncleanElection
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElection"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaManyBrokersDown
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaManyBrokersDown"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: ZooKeeperMultipleLeaders
+      expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperMultipleLeaders"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaNewFailure
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaNewFailure"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaClusterReplaced
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaClusterReplaced"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaBrokerDown
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerDown"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaBrokerUnreachable
+      expr: |-
+        min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerUnreachable"})
+        unless on (kafka_cluster, cluster, broker) (
+          (kafka_broker_up == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"})
+          and on (instance, kafka_cluster) kafka_cluster_health
+          unless on (instance, kafka_cluster, broker) kafka_alert_firing{alert="KafkaBrokerUnreachable"}
+          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaBrokerAcceptsNothing
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerAcceptsNothing"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaBrokerNotReady
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerNotReady"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaLogDirOffline
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLogDirOffline"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaDiskFilling
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaDiskFilling"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaUnderReplicated
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderReplicated"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+  - name: "evenkeel-2"
+    rules:
+    - alert: KafkaBrokerSlow
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerSlow"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaWritesSlow
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaWritesSlow"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaISRFlapping
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaISRFlapping"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaBrokerFlapping
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerFlapping"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaControllerFlapping
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaControllerFlapping"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaLeadershipImbalanced
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLeadershipImbalanced"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaQuorumAtRisk
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaQuorumAtRisk"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: ZooKeeperQuorumAtRisk
+      expr: |-
+        min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperQuorumAtRisk"})
+        unless on (kafka_cluster, cluster) (
+          (zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1 or kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"})
+          and on (instance, kafka_cluster) kafka_cluster_health
+          unless on (instance, kafka_cluster) kafka_alert_firing{alert="ZooKeeperQuorumAtRisk"}
+          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaCertificateExpiring
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaCertificateExpiring"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: ZooKeeperSlow
+      expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperSlow"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaMigrationStalled
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMigrationStalled"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaConsumerGroupLostMessages
+      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLostMessages"},
+        "owner", "$1", "kafka_owner", "(.+)"))
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaConsumerGroupWillLoseMessages
+      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupWillLoseMessages"},
+        "owner", "$1", "kafka_owner", "(.+)"))
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaConsumerGroupLagging
+      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLagging"},
+        "owner", "$1", "kafka_owner", "(.+)"))
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaGroupMembersMissing
+      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaGroupMembersMissing"},
+        "owner", "$1", "kafka_owner", "(.+)"))
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaTopicSilent
+      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaTopicSilent"},
+        "owner", "$1", "kafka_owner", "(.+)"))
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaTopicUnexpectedMessages
+      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaTopicUnexpectedMessages"},
+        "owner", "$1", "kafka_owner", "(.+)"))
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaBrokerLossRisk
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerLossRisk"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaRackLossRisk
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaRackLossRisk"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaUncleanElectionRisk
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElectionRisk"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+  - name: "evenkeel-3"
+    rules:
+    - alert: KafkaLeftoverThrottleRisk
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLeftoverThrottleRisk"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaStalledReassignmentRisk
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaStalledReassignmentRisk"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaHangingTransactionRisk
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaHangingTransactionRisk"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: KafkaInternalTopicRisk
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaInternalTopicRisk"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: EvenkeelElectionFailed
+      expr: min without (instance, pod) (kafka_alert_firing{alert="EvenkeelElectionFailed"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: EvenkeelCollectorFailing
+      expr: |-
+        min without (instance, pod) (kafka_alert_firing{alert="EvenkeelCollectorFailing"})
+        unless on (kafka_cluster, cluster, collector) (
+          (evenkeel_collector_success == 1 unless on (kafka_cluster, cluster) evenkeel_shards or kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing",fallback_for=""})
+          and on (instance, kafka_cluster) kafka_cluster_health
+          unless on (instance, kafka_cluster, collector) kafka_alert_firing{alert="EvenkeelCollectorFailing"}
+          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: EvenkeelDegraded
+      expr: min without (instance, pod) (kafka_alert_firing{alert="EvenkeelDegraded"})
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
+    - alert: EvenkeelAbsent
+      expr: |-
+        max without (instance, pod) (last_over_time(evenkeel_poll_failures_total[1d])) and on (kafka_cluster, cluster) (
+          # Nobody polls the cluster. It is remembered for a day, unless its instance runs without it.
+          (
+            evenkeel_poll_failures_total
+            or last_over_time(evenkeel_poll_failures_total[1d]) unless on (job, instance, cluster) evenkeel_build_info
+            # A cluster was renamed if its ID is still monitored, unless it had two names for over 15 minutes.
+            unless on (job, instance, kafka_cluster, cluster) (
+              last_over_time(evenkeel_cluster_known[1d]) and on (cluster, kafka_cluster_id) evenkeel_cluster_known
+              unless on (cluster, kafka_cluster_id) count_over_time(
+                (count by (cluster, kafka_cluster_id) (group by (cluster, kafka_cluster_id, kafka_cluster) (evenkeel_cluster_known)) > 1)[1d:1m]
+              ) > 15
+            )
+          ) unless on (kafka_cluster, cluster) time() - evenkeel_poll_timestamp_seconds <= 120
+          # Polls keep failing, or a shard is gone.
+          or min by (kafka_cluster, cluster) (increase(evenkeel_poll_failures_total[10m])) > 4
+          or count by (kafka_cluster, cluster) (count by (kafka_cluster, cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster, cluster) (evenkeel_shards)
+        )
+        # All working replicas of a cluster or shard are too old.
+        or group without (instance, pod) (evenkeel_poll_timestamp_seconds unless kafka_alerts) unless on (kafka_cluster, cluster) (
+          kafka_alerts and time() - evenkeel_poll_timestamp_seconds <= 120
+          unless on (kafka_cluster, cluster) (
+            evenkeel_shard_info unless on (kafka_cluster, cluster, shard) kafka_cluster_health
+            or count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1))
+        # Alerts were not stored.
+        or label_replace(group without (instance, pod) (
+          kafka_alerts > 0 unless on (instance, kafka_cluster, cluster)
+          count by (instance, kafka_cluster, cluster) (kafka_alert_firing) >= sum by (instance, kafka_cluster, cluster) (kafka_alerts)
+        ), "dropped", "kafka_alert_firing", "", "")
+        # One of several clusters with the default name is gone. A new instance may not have learned its ID yet.
+        or group without (instance, pod, address) (
+            last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1
+            unless on (job, instance, cluster) evenkeel_cluster_known
+            unless on (address) evenkeel_cluster_known == 0
+          ) unless on (kafka_cluster_id) evenkeel_cluster_known and on (kafka_cluster, cluster) evenkeel_cluster_known
+        or on () absent(evenkeel_build_info)
+      for: 2m
+      keep_firing_for: 5m
+      labels:
+        component: evenkeel
+        namespace: monitoring
+        severity: critical
+      annotations:
+        description: '{{ with $labels.dropped }}Alerts are firing, but a series limit or an
+          allow-list drops {{ . }}.{{ else }}Prometheus has no current metrics from evenkeel
+          or one of its shards, or evenkeel is too old for these rules. Other alerts cannot
+          fire.{{ end }}'
+        runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelAbsent.md
+        summary: '{{ if $labels.kafka_cluster }}Cluster {{ $labels.kafka_cluster }} is{{ else
+          }}Kafka clusters are{{ end }} not being monitored'
+---
+# Source: evenkeel/templates/monitor.yaml
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: "evenkeel"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.10.0
+spec:
+  jobLabel: app.kubernetes.io/name
+  namespaceSelector: {matchNames: ["monitoring"]}
+  selector:
+    matchLabels: 
+      app.kubernetes.io/name: "evenkeel"
+      app.kubernetes.io/instance: "evenkeel"
+  endpoints: 
+    - interval: 15s
+      metricRelabelings:
+      - action: replace
+        regex: kafka_alert_firing;(.+)
+        sourceLabels:
+        - __name__
+        - exported_namespace
+        targetLabel: namespace
+      - action: replace
+        regex: kafka_alert_firing()
+        sourceLabels:
+        - __name__
+        targetLabel: exported_namespace
+      - action: labeldrop
+        regex: endpoint
+      port: http
+      relabelings:
+      - action: replace
+        regex: (.+)-[0-9]+
+        sourceLabels:
+        - service
+        targetLabel: service
+      scheme: http
+      scrapeTimeout: 10s
+---
+# Source: evenkeel/templates/test.yaml
+apiVersion: v1
+kind: Pod
+metadata:
+  name: "evenkeel-test"
+  namespace: "monitoring"
+  labels: 
+    app.kubernetes.io/instance: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: evenkeel
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/version: 0.10.0
+    helm.sh/chart: evenkeel-0.10.0
+  annotations:
+    helm.sh/hook: test
+    helm.sh/hook-delete-policy: before-hook-creation
+spec:
+  restartPolicy: Never
+  serviceAccountName: "evenkeel"
+  # evenkeel does not use the API of Kubernetes. The token for an IAM role is another volume.
+  automountServiceAccountToken: false
+  enableServiceLinks: false
+  securityContext: 
+    runAsNonRoot: true
+    seccompProfile:
+      type: RuntimeDefault
+  containers:
+    - name: check
+      args: [check]
+      image: "registry.example.org/evenkeel:0.10.0"
+      imagePullPolicy: IfNotPresent
+      env:
+        - name: EVENKEEL_CONFIG
+          value: /etc/evenkeel/config/evenkeel.yml
+      resources: 
+        limits:
+          memory: 384Mi
+        requests:
+          cpu: 50m
+          memory: 96Mi
+      securityContext: 
+        allowPrivilegeEscalation: false
+        capabilities:
+          drop:
+          - ALL
+        readOnlyRootFilesystem: true
+      volumeMounts: 
+        - {name: config, mountPath: /etc/evenkeel/config, readOnly: true}
+        - {name: state, mountPath: /var/lib/evenkeel}
+  volumes: 
+    - name: config
+      configMap: {name: "evenkeel"}
+    - name: state
+      emptyDir: {sizeLimit: "1Gi"}
