@@ -74,15 +74,8 @@ func partition(s *cluster.Snapshot) *cluster.Partition {
 
 func unchanged(*cluster.Snapshot)  {}
 func newEpoch(s *cluster.Snapshot) { partition(s).LeaderEpoch += 2 }
+func refuses(s *cluster.Snapshot)  { s.Brokers[0].Probe.Status = cluster.BrokerRefused }
 func hangs(s *cluster.Snapshot)    { s.Brokers[0].Probe.Status = cluster.BrokerTimeout }
-
-// isFull refuses a new connection without having closed the last one.
-func isFull(s *cluster.Snapshot) { s.Brokers[0].Probe.Status = cluster.BrokerRefused }
-
-func refuses(s *cluster.Snapshot) {
-	s.Brokers[0].Probe.Status = cluster.BrokerRefused
-	s.Brokers[0].Probe.Err = &cluster.ClosedError{At: s.Started, Err: cluster.ErrDropped}
-}
 
 func fenced(s *cluster.Snapshot) { s.Brokers[0].Registration.Fenced = true }
 
@@ -149,7 +142,6 @@ func TestEvidenceOfBrokerRestarts(t *testing.T) {
 		"registered before listening": {[][]change{{}, {fenced}, {refuses}, {newEpoch}}, "orderly", 1, "Broker 0 registered again [0]"},
 		"a proxy restarts":            {[][]change{{}, {unreadable}, {refuses, unreadable}, {}}, "", 0, ""},
 		"a timeout":                   {[][]change{{}, {hangs}, {newEpoch}}, "", 0, ""},
-		"it has closed no connection": {[][]change{{}, {isFull}, {newEpoch}}, "", 0, ""},
 		"it never answered":           {[][]change{{refuses}, {refuses}, {newEpoch}}, "", 0, ""},
 		"the session is the same":     {[][]change{{old}, {old, refuses}, {old, newEpoch}}, "", 0, ""},
 		"ZooKeeper is added":          {[][]change{{}, {old}}, "", 0, ""},

@@ -109,8 +109,7 @@ func hasJustJoined(s *cluster.Snapshot, b *cluster.Broker) bool {
 // followRefusal finds the restarts in which no poll sees that the broker has lost its registration.
 func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.Broker) {
 	r := o.registration
-	// A process that ends closes its connections. If evenkeel has closed the last one itself, silence shows no restart.
-	isRefusing := b.Probe.LeadsNowhere() && !cluster.ClosedAt(b.Probe).IsZero()
+	isRefusing := b.Probe.LeadsNowhere() && !cluster.Hangs(b.Probe)
 	if old := t.previousPoll().Broker(b.ID); isRefusing && o.start == nil && old != nil && old.Probe.Answered() {
 		r.refusal = cmp.Or(r.refusal, &refusal{since: s.Finished})
 	}
