@@ -95,7 +95,10 @@ func (r *round) describeLater(rep report) *cluster.LaterFailure {
 	var culprits cluster.Names
 	isNamed := map[string]bool{}
 	for _, f := range r.members[keyOf(rep.AlertState)] {
-		if !isNamed[f.Name] && !f.IsIndirect {
+		// An older failure adds to the condition too, but its own page has already named it.
+		by := r.firing[f.By]
+		isOld := by != nil && by.Report.For != rep.For
+		if !isNamed[f.Name] && !f.IsIndirect && !isOld {
 			isNamed[f.Name] = true
 			culprits.Add(f.Name)
 		}

@@ -75,6 +75,9 @@ func messyCluster(at time.Duration, faults []string) *cluster.Snapshot {
 	if has("shared", "") {
 		add(2, 0, 7, 8)
 	}
+	if has("three", "") {
+		add(2, 0, 1, 7)
+	}
 	for n := range 2 {
 		if has("topic", n) {
 			add(2, 0)
@@ -343,6 +346,7 @@ func TestLaterFailureComesFirst(t *testing.T) {
 	for script, pattern := range map[string]string{
 		"10m down1, 5m down1 down4":              `(?s)^New: broker 4\..*Effect: producers with acks=all fail for 1 partition \(t02-0\)`,
 		"10m down1, 5m down1 down2":              `(?s)^New: broker 2\..*Effect: 1 partition is offline \(t03-0\)`,
+		"10m three down1, 5m three down1 down7":  `(?s)^New: broker 7\..*Effect: producers with acks=all fail for 1 partition \(t07-0\)`,
 		"15m shared down7, 5m shared down7 lag8": `^Repl.*broker 8`,
 		"10m topic0, 5m topic0 topic1":           `(?s)^New: topic t08\..*Why: t08 has`,
 	} {
