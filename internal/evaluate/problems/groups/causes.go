@@ -15,7 +15,7 @@ const idAllowBatches advice.ID = "raise objective"
 
 // restartStuckMember is for a client that has stopped fetching a partition, which it does without logging an error.
 const restartStuckMember = "If a partition is stuck without an error or a long batch, restarting its member often frees it. " +
-	"Save a thread dump first, and expect messages since the last commit to be reprocessed. "
+	"Save a thread dump first, and expect messages since the last commit to be reprocessed."
 
 var (
 	retireGroup    = advice.Or(advice.Do("retire group", "If the group is no longer used, add it to groups.quiet, or follow the runbook to delete the group and its committed offsets."))
@@ -25,14 +25,17 @@ var (
 	checkCrashes   = advice.Do("check crashes", "Find out why the consumers are exiting. In the logs of the consumers that exited, check for a record that could not be processed, "+
 		"and look for out-of-memory kills and failed health checks. "+
 		"If the consumers leave the group without exiting, max.poll.interval.ms may be too short.")
-	checkStall = advice.Do("check stall", "Read the consumers' logs. "+
-		"Usual causes are a message that keeps failing, a blocked dependency, a paused consumer and a dead static member. "+
-		restartStuckMember+
-		"If the consumers are working, check for long batches, and for failing or disabled commits.")
+	// A notification has only the first step. Three such alerts must fit into the 4,096 characters of a Telegram message.
+	checkStall = advice.Join(
+		advice.Do("check stall", "Read the consumers' logs. "+
+			"Usual causes are a message that keeps failing, a blocked dependency, a paused consumer and a dead static member. "+
+			"If the consumers are working, check for long batches, and for failing or disabled commits."),
+		advice.Do("restart stuck member", restartStuckMember),
+	)
 	checkTurn = advice.Do("check turn", "Read the log of the client whose partition has no new commits. "+
 		"If the partition is paused, or is stuck on a message that keeps failing, fix that: more consumers will not help. "+
 		restartStuckMember+
-		"If the client is only busy with its other partitions, do not skip any messages, and continue with the next step.")
+		" If the client is only busy with its other partitions, do not skip any messages, and continue with the next step.")
 	checkPolling = advice.Do("check polling", "First check whether the consumers take longer than max.poll.interval.ms to process a batch. "+
 		"If so, increase that interval or decrease max.poll.records. If not, look for consumers that are crashing or disconnecting.")
 	findBlockingMember = advice.Join(
