@@ -26,6 +26,7 @@ type poll struct {
 	// The groups take turns in using these buffers.
 	partitions []partition
 	points     [windowSlots]point
+	matches    []cluster.PartitionName
 }
 
 // group is one group of a snapshot on its way through the stages, which add their results to it.

@@ -47,7 +47,7 @@ func (s *status) observe(g *group) {
 	g.Rebalances = g.history.rebalances.count
 	g.Verdict = s.verdictWithoutPartitions(g)
 	maps.DeleteFunc(g.history.awaitsTurn, func(_ cluster.PartitionName, at time.Duration) bool { return g.elapsed-at >= g.windowLength() })
-	var f findings
+	f := findings{matches: g.matches[:0]}
 	for i := range g.topics {
 		t := &g.topics[i]
 		for j := range t.partitions {
@@ -57,6 +57,7 @@ func (s *status) observe(g *group) {
 			f.addUncommitted(g, t)
 		}
 	}
+	g.matches = f.matches
 	g.history.recordTurns(g, f.backlogs)
 	g.history.rateChange = f.compareRates(g.history.rateChange)
 	if f.worst != nil {
@@ -182,7 +183,7 @@ func (f *findings) add(r *rule, p cluster.PartitionName, w *window, g *group) {
 		if r.steadyReason != nil {
 			f.steadyReason = r.steadyReason(w, g)
 		}
-		f.matches = nil
+		f.matches = f.matches[:0]
 	}
 	if r == f.worst && r.status != cluster.StatusOK {
 		f.matches = append(f.matches, p)
