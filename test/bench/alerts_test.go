@@ -19,8 +19,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/report/metrics"
 )
 
-// BenchmarkAlerts evaluates the built-in rules after a poll, with an hour of earlier polls in
-// which the lag of all groups varies.
+// BenchmarkAlerts evaluates the long rules after a poll, as evenkeel does if rule_files has a copy of them. It has an
+// hour of earlier polls, in which the lag of all groups varies.
 func BenchmarkAlerts(b *testing.B) {
 	for _, size := range []struct{ topics, groups int }{{400, 400}, {1000, 1000}} {
 		b.Run(fmt.Sprintf("%d partitions, %d groups", size.topics*partitionsPerTopic, size.groups), func(b *testing.B) {
