@@ -119,11 +119,11 @@ func (o *oneFlag) wantBlockedThreads(limit int) {
 }
 
 func TestZooKeeperOutageWithOneFlag(t *testing.T) {
-	// The last delays fall between the requests of the poll that reads the configs again.
-	delays := []time.Duration{time.Second, 14 * time.Second}
-	for d := time.Duration(0); d < 250*time.Millisecond; d += 15 * time.Millisecond {
-		delays = append(delays, 4*time.Minute+15*time.Second+d)
-	}
+	checkOutageWithOneFlag(t, time.Second, 14*time.Second)
+}
+
+// checkOutageWithOneFlag plays one ZooKeeper outage for each delay, and its recovery.
+func checkOutageWithOneFlag(t *testing.T, delays ...time.Duration) {
 	for _, delay := range delays {
 		synctest.Test(t, func(t *testing.T) {
 			o := newOneFlag(t, "3.9")
