@@ -83,21 +83,16 @@ func TestTooManyGroups(t *testing.T) {
 // With the chart's 384 MiB, the binary stays within the limit with the files that fit, and exceeds it with the others.
 func TestGroupsThatFitTheChart(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(345 << 20))
-	withLogs := lag.GroupMemory{Logs: map[string]lag.GroupLogs{"t": {Overtaken: 1}}}
 	for name, c := range map[string]struct {
-		cluster    Cluster
-		areDeleted bool
-		fits       bool
+		groups groupCount
+		fits   bool
 	}{
-		"existing":                   {cluster: withGroups(60_000, withLogs), fits: true},
-		"too many existing":          {cluster: withGroups(70_000, withLogs)},
-		"deleted, as 0.4.0 has kept": {cluster: withGroups(70_000, withLogs), areDeleted: true, fits: true},
-		"too many deleted":           {cluster: withGroups(120_000, lag.GroupMemory{}), areDeleted: true},
+		"existing":                   {groups: groupCount{all: 60_000, withLogs: 60_000, existing: 60_000}, fits: true},
+		"too many existing":          {groups: groupCount{all: 70_000, withLogs: 70_000, existing: 70_000}},
+		"deleted, as 0.4.0 has kept": {groups: groupCount{all: 70_001, withLogs: 70_000, existing: 1}, fits: true},
+		"too many deleted":           {groups: groupCount{all: 120_001, existing: 1}},
 	} {
-		if c.areDeleted {
-			c.cluster.Groups["existing"] = lag.GroupMemory{Seen: time.Now()}
-		}
-		err := checkGroups(defaultName, content{Clusters: map[string]Cluster{"c": c.cluster}}.countGroups())
+		err := checkGroups(defaultName, c.groups)
 		if (err == nil) != c.fits {
 			t.Errorf("%s: got error %v", name, err)
 		}
