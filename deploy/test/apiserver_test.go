@@ -94,7 +94,7 @@ func (h helmBinary) testUpgrade(t *testing.T, file string) {
 
 // testPersistence adds a volume to a released installation, and scales it up and down.
 func (h helmBinary) testPersistence(t *testing.T) {
-	h.installReleased(t, "testdata/releases/0.3.0/values/default.yaml")
+	h.installReleased(t, "testdata/releases/0.10.0/values/default.yaml")
 	h.upgrade(t, "--reuse-values")
 	// Otherwise a second replica would turn sharing on, which restarts the first one.
 	notes := h.upgrade(t, "--reuse-values", "--set=persistence.enabled=true,shareState=true")

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -18,7 +19,8 @@ const incidentsSuffix = ".incidents-prod.jsonl"
 
 // hasIncidents reports whether the release records incidents. Each of its state files must then have a history file.
 func (r release) hasIncidents() bool {
-	return bytes.Contains(r.read("api.txt"), []byte(incidentsRoute))
+	files, _ := filepath.Glob(filepath.Join(r.folder, "*"+incidentsSuffix))
+	return len(files) > 0
 }
 
 // checkIncidents checks that the history file beside a state file opens with all of its values.

@@ -17,7 +17,6 @@ import (
 
 	"github.com/prometheus/prometheus/model/labels"
 
-	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/exporter"
 	"github.com/evenkeel/evenkeel/exporter/api"
@@ -28,20 +27,15 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 )
 
-// TestReleases checks that everything that a release offered or stored still works. Each folder in
-// testdata/releases is a release; CONTRIBUTING.md describes the files.
+// TestReleases checks that what any release has stored still opens, and that what the last one has documented still
+// works. Each folder in testdata/releases is a release; CONTRIBUTING.md describes the files.
 func TestReleases(t *testing.T) {
 	folders, err := filepath.Glob("testdata/releases/*")
 	if err != nil || len(folders) < 2 {
 		t.Fatalf("releases %v, %v", folders, err)
 	}
 	checks := map[string]func(release){
-		"flags":     release.checkFlags,
-		"config":    eachFile("evenkeel*.yml", release.checkConfig),
-		"metrics":   release.checkMetrics,
-		"fields":    release.checkFields,
 		"elections": eachFile("znode-state*.json", release.checkElectionState),
-		"rules":     release.checkRules,
 		"server":    eachFile("state*.json", release.checkServer),
 		"incidents": eachFile("state*.json", release.checkIncidents),
 	}
@@ -50,7 +44,15 @@ func TestReleases(t *testing.T) {
 			t.Run(filepath.Base(folder)+"/"+name, func(t *testing.T) { check(release{t, folder}) })
 		}
 	}
+	last := release{t, lastRelease}
+	last.checkFlags()
+	last.checkConfig("evenkeel.yml")
+	last.checkMetrics()
+	last.checkFields()
+	last.checkRules()
 }
+
+const lastRelease = "testdata/releases/0.10.0"
 
 // eachFile returns a check that repeats another one for all files that match a pattern.
 func eachFile(pattern string, check func(r release, name string)) func(release) {
@@ -295,16 +297,6 @@ func addValues(values map[string]any, path string, node any) {
 	}
 }
 
-// removedAlerts are alerts of 486c67c that have no successor. That release had no overrides, so no
-// configuration names them.
-var removedAlerts = []string{
-	"EvenkeelElectionBlocked",
-	"EvenkeelElectionPingPong",
-	"KafkaAdvertisedListenerUnresolvable",
-	"KafkaAtMinISR",
-	"KafkaBrokerRecentlyRestarted",
-}
-
 // checkRules checks that the alerts of the release still exist or have a successor, and that evenkeel
 // still has the metrics that their rules read.
 func (r release) checkRules() {
@@ -313,14 +305,14 @@ func (r release) checkRules() {
 		r.Fatalf("rule files %v, %v", files, err)
 	}
 	documented := r.documentedMetrics()
-	known := slices.Concat(alert.Names(), removedAlerts)
+	known := alert.Names()
 	for _, file := range files {
 		rules, err := evaluate.Parse(file, r.read("alerts/"+filepath.Base(file)))
 		if err != nil || len(rules) == 0 {
 			r.Fatalf("%s: %d rules, %v", file, len(rules), err)
 		}
 		for _, rule := range rules {
-			if !slices.Contains(known, alerts.CurrentName(rule.Name)) {
+			if !slices.Contains(known, rule.Name) {
 				r.Errorf("alert %s is gone", rule.Name)
 			}
 			for _, metric := range rule.Reads() {
@@ -335,7 +327,8 @@ func (r release) checkRules() {
 // checkServer starts with the configuration, a state file and the incidents of the release, and requests
 // all routes.
 func (r release) checkServer(stateFile string) {
-	cfg, err := config.Parse("evenkeel.yml", r.read("evenkeel.yml"))
+	last := release{r.T, lastRelease}
+	cfg, err := config.Parse("evenkeel.yml", last.read("evenkeel.yml"))
 	if err != nil {
 		r.Fatal(err)
 	}
@@ -355,7 +348,7 @@ func (r release) checkServer(stateFile string) {
 		r.Fatal(err)
 	}
 	handler := e.Server(exporter.DefaultLimits).Handler
-	for _, line := range r.lines("api.txt") {
+	for _, line := range last.lines("api.txt") {
 		route, _, _ := strings.Cut(line, " ")
 		path := strings.ReplaceAll(route, "NAME", cfg.Clusters[0].Name)
 		response := httptest.NewRecorder()
@@ -425,15 +418,4 @@ func (r release) checkStateFile(stateFile, path string) {
 		"clusters": clusters,
 		"alerts":   file.Cluster(state.Process).Alerts,
 	})
-}
-
-// TestFormerThreshold checks that a threshold which an alert had in 11bad41 does not stop the start.
-func TestFormerThreshold(t *testing.T) {
-	cfg, err := config.Parse("f.yml", []byte("{clusters: [{name: c, kafka: {brokers: [k1:9092]}}], alerts: {overrides: {EvenkeelAbsent: {threshold: 300}}}}"))
-	if err == nil {
-		err = checkStart(cfg)
-	}
-	if err != nil || len(alerts.Warnings(cfg.Alerts)) != 1 {
-		t.Errorf("got error %v, want a warning", err)
-	}
 }

@@ -75,7 +75,7 @@ func TestRecreatedCluster(t *testing.T) {
 		if len(c.ZooKeepers()) > 0 {
 			addresses = fmt.Sprintf("zookeeper: {servers: [%s]}", c.ZooKeeperConnect())
 		}
-		rules, err := filepath.Abs("../../internal/cli/testdata/releases/0.5.0/alerts/*.yml")
+		rules, err := filepath.Abs("../../alerts/rules.yml")
 		must(t, err)
 		usual := monitorWithPager(t, addresses, rules)
 		disposable := monitorWithPager(t, "disposable: true, "+addresses, "")

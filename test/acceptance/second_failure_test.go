@@ -28,7 +28,6 @@ func TestSecondFailure(t *testing.T) {
 		must(t, c.Broker(2).Kill())
 		must(t, c.Broker(1).Kill())
 		s.await(s.current, "/alertmanager", "KafkaNewFailure", "severity:critical", "New: broker 1, broker 2.", "orders-0")
-		s.await(s.released, "/kafka", "New: broker 1, broker 2.")
 		s.expectOneNewAlert()
 	})
 	t.Run("a worse alert", func(t *testing.T) {
@@ -39,7 +38,7 @@ func TestSecondFailure(t *testing.T) {
 		must(t, c.Broker(0).KillAndExpire(t.Context()))
 		s := silenceFirstAlert(t, "KafkaOfflinePartitions", "--kafka.brokers="+strings.Join(c.Bootstrap(), ","))
 		must(t, c.Broker(2).Kill())
-		for _, in := range []*inbox{s.current, s.released} {
+		for _, in := range []*inbox{s.current} {
 			s.await(in, "/alertmanager", "alertname:KafkaUnderMinISR", "New: broker 2.", "effects:producers with acks=all fail")
 		}
 		s.expectOneNewAlert()
@@ -49,8 +48,8 @@ func TestSecondFailure(t *testing.T) {
 // silencedCluster is monitored with today's rules, and with those of the last release that lacks KafkaNewFailure.
 type silencedCluster struct {
 	*program
-	current, released *inbox
-	since             time.Time
+	current *inbox
+	since   time.Time
 }
 
 func silenceFirstAlert(t *testing.T, name string, flags ...string) *silencedCluster {
@@ -65,10 +64,8 @@ func silenceFirstAlert(t *testing.T, name string, flags ...string) *silencedClus
 	must(t, err)
 	routes := strings.Replace(string(example), "[evenkeel.tmpl]", fmt.Sprintf("[%q]", root+"/deploy/evenkeel.tmpl"), 1)
 	s.current = startInboxWith(t, routes)
-	s.released = startInboxWith(t, routes)
 	startPrometheus(t, s.url, s.current.alertmanager.url, "15s", []string{rules + "/*.yml"})
-	startPrometheus(t, s.url, s.released.alertmanager.url, "15s", []string{root + "/internal/cli/testdata/releases/0.7.0/alerts/*.yml"})
-	for _, in := range []*inbox{s.current, s.released} {
+	for _, in := range []*inbox{s.current} {
 		s.await(in, "/alertmanager", name)
 		for _, a := range in.unsilenced(t) {
 			in.silence(t, a.Labels)

@@ -1,4 +1,4 @@
-rule_files: [../../../internal/cli/testdata/releases/11bad41/alerts/absent.yml]
+rule_files: [rules/absent.yml]
 evaluation_interval: 15s
 tests:
   - name: 'fires where no evenkeel is scraped'

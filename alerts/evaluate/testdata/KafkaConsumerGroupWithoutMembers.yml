@@ -1,4 +1,4 @@
-rule_files: [../../../internal/cli/testdata/releases/11bad41/alerts/groups.yml]
+rule_files: [rules/groups.yml]
 evaluation_interval: 1m
 tests:
   - name: 'resolves'

@@ -1,4 +1,4 @@
-rule_files: [../../../internal/cli/testdata/releases/11bad41/alerts/kafka.yml]
+rule_files: [rules/kafka.yml]
 evaluation_interval: 15s
 tests:
   - name: 'fires for logs that were cut'

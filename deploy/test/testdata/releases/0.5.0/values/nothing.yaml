@@ -1,7 +1,0 @@
-# Everything off, and the configuration in a Secret that the chart does not know.
-image: {repository: registry.example.org/evenkeel}
-existingConfig: {secret: my-evenkeel}
-serviceAccount: {create: false}
-podDisruptionBudget: {enabled: false}
-resources: null
-logLevel: error

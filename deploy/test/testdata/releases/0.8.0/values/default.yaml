@@ -1,2 +1,0 @@
-# The defaults; only image.repository has none.
-image: {repository: registry.example.org/evenkeel}

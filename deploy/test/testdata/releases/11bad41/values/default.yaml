@@ -1,2 +1,0 @@
-# The default values.
-image: {repository: registry.example.org/evenkeel}
