@@ -76,7 +76,7 @@ func (e *Exporter) controlHandler() http.Handler {
 		mux.HandleFunc(c.method+" /"+c.name, c.handler)
 	}
 	mux.HandleFunc("POST /addresses", e.serveSetting(func(c config.Cluster) any { return c.Addresses() }))
-	mux.HandleFunc("POST /settings", e.serveSetting(func(c config.Cluster) any { return config.Digest(c) }))
+	mux.HandleFunc("POST /settings", e.serveSetting(func(c config.Cluster) any { return c.Digest() }))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if DefaultLimits.limitBody(w, r, "/") {
 			mux.ServeHTTP(w, r)

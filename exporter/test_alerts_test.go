@@ -87,7 +87,7 @@ func TestAlertTestIsScraped(t *testing.T) {
 	expect(t, e, "/metrics", regexp.MustCompile(`kafka_alert_firing{.*`).FindString(scrape))
 	expect(t, e, "/clusters/a", "by {{ ann }} is running until", "No problems")
 	expect(t, e, "/api/v1/clusters/a/incidents", "Test of KafkaConsumerGroupLagging (group1) by {{ ann }}")
-	id := watch.IncidentsOf(e.currentWatchers()[0]).List(incidents.Filter{}).Incidents[0].ID
+	id := e.currentWatchers()[0].Incidents().List(incidents.Filter{}).Incidents[0].ID
 	expect(t, e, "/clusters/a/history/"+id, "TEST KafkaConsumerGroupLagging")
 }
 

@@ -30,21 +30,21 @@ type Alert struct {
 
 	// neverRecurs exempts the alert from the rule for recurring problems.
 	neverRecurs bool
-	// accompaniesRestarts is true if the condition holds for a while in every restart, without harm to clients.
-	accompaniesRestarts bool
+	// AccompaniesRestarts is true if the condition holds for a while in every restart, without harm to clients.
+	AccompaniesRestarts bool
 	// isHarm is true if clients may be failing while the condition holds. Such conditions share one clock.
 	isHarm bool
-	// hidesProblems is true if evenkeel cannot check other problems while the condition holds. The alert ends with its
+	// HidesProblems is true if evenkeel cannot check other problems while the condition holds. The alert ends with its
 	// condition, because it says nothing about what evenkeel finds afterwards.
-	hidesProblems bool
-	// hasOneInstance is true if the alert is about one state of the whole cluster, so no second failure can cause it.
-	hasOneInstance bool
-	// needsPartitions is true if the condition is unknown while the state of the partitions is.
-	needsPartitions bool
-	// sharesBlame is true if the condition may take several faults, so a server that has a part in it may be steady.
-	sharesBlame bool
-	// maskedBy names a worse alert whose condition replaces this one for the same partition.
-	maskedBy string
+	HidesProblems bool
+	// HasOneInstance is true if the alert is about one state of the whole cluster, so no second failure can cause it.
+	HasOneInstance bool
+	// NeedsPartitions is true if the condition is unknown while the state of the partitions is.
+	NeedsPartitions bool
+	// SharesBlame is true if the condition may take several faults, so a server that has a part in it may be steady.
+	SharesBlame bool
+	// MaskedBy names a worse alert whose condition replaces this one for the same partition.
+	MaskedBy string
 	// standsIn is true for the alert that fires for a later failure whose own alert is already firing.
 	standsIn bool
 
@@ -85,8 +85,8 @@ func DefaultSeverity(name string) string {
 	return ""
 }
 
-// Exceeds reports whether a value exceeds the threshold of an alert, if it has one.
-func Exceeds(a Alert, value float64) bool {
+// IsExceededBy reports whether a value exceeds the threshold of an alert, if it has one.
+func (a Alert) IsExceededBy(value float64) bool {
 	switch {
 	case a.Unit == "":
 		return true
@@ -98,36 +98,17 @@ func Exceeds(a Alert, value float64) bool {
 }
 
 // MayRecur reports whether the rule for recurring problems applies to an alert.
-func MayRecur(a Alert) bool { return a.After > 0 && !a.Disabled && !a.neverRecurs }
-
-// AccompaniesRestarts reports whether the condition of an alert is expected while its node is down or catching up.
-func AccompaniesRestarts(a Alert) bool { return a.accompaniesRestarts }
+func (a Alert) MayRecur() bool { return a.After > 0 && !a.Disabled && !a.neverRecurs }
 
 // IsHarm reports whether an alert is enabled, and its condition counts for the clock of an outage.
-func IsHarm(a Alert) bool { return a.isHarm && !a.Disabled }
-
-// HidesProblems reports whether an alert says why evenkeel cannot check other problems.
-func HidesProblems(a Alert) bool { return a.hidesProblems }
-
-// HasOneInstance reports whether an alert is about one state of the whole cluster, whichever problem describes it.
-func HasOneInstance(a Alert) bool { return a.hasOneInstance }
-
-// NeedsPartitions reports whether the condition of an alert is unknown while the state of the partitions is.
-func NeedsPartitions(a Alert) bool { return a.needsPartitions }
-
-// SharesBlame reports whether the condition of an alert can come and go because of another server than its culprit.
-func SharesBlame(a Alert) bool { return a.sharesBlame }
+func (a Alert) IsHarm() bool { return a.isHarm && !a.Disabled }
 
 // FollowsAbsence reports whether the condition of an alert can follow from a server being down or behind. For one server,
 // all such conditions are stages of the same fault.
-func FollowsAbsence(a Alert) bool { return a.sharesBlame || a.accompaniesRestarts }
-
-// MaskedBy returns the name of the alert whose condition can replace that of an alert, or "".
-func MaskedBy(a Alert) string { return a.maskedBy }
+func (a Alert) FollowsAbsence() bool { return a.SharesBlame || a.AccompaniesRestarts }
 
 // StandIn returns the alert that fires for a later failure whose own alert is already firing.
-func StandIn(t Table) Alert { return find(t, func(a Alert) bool { return a.standsIn }) }
-
-func find(t Table, matches func(Alert) bool) Alert {
-	return t[declared[slices.IndexFunc(declared, matches)].Name]
+func (t Table) StandIn() Alert {
+	i := slices.IndexFunc(declared, func(a Alert) bool { return a.standsIn })
+	return t[declared[i].Name]
 }

@@ -112,9 +112,9 @@ func TestFailedPolls(t *testing.T) {
 func TestAddOnce(t *testing.T) {
 	h := New()
 	h.Add(t0.Add(time.Minute), "later", false)
-	AddOnce(h, t0, "earlier")
+	h.AddOnce(t0, "earlier")
 	h = Restore(h.Save(), t0)
-	AddOnce(h, t0.Local(), "earlier")
+	h.AddOnce(t0.Local(), "earlier")
 	if events := h.Events(t0); len(events) != 2 || events[1].Text != "earlier" {
 		t.Errorf("got %v", events)
 	}
@@ -155,10 +155,10 @@ func TestBusyHourIsSummarized(t *testing.T) {
 			h.Add(at, "command before a restart", false)
 		}
 		if i >= 20 {
-			AddOnce(h, t0.Add(20*time.Second), "command before a restart")
+			h.AddOnce(t0.Add(20*time.Second), "command before a restart")
 		}
 		if i == 300 {
-			AddOnce(h, at, "command")
+			h.AddOnce(at, "command")
 		}
 	}
 	texts := eventTexts(h)

@@ -81,7 +81,7 @@ func Or(parts ...Advice) Advice {
 }
 
 // Without returns advice without one of its steps.
-func Without(a Advice, id ID) Advice {
+func (a Advice) Without(id ID) Advice {
 	a.Steps = slices.DeleteFunc(slices.Clone(a.Steps), func(step Step) bool { return step.ID == id })
 	return a
 }
@@ -137,7 +137,7 @@ func (a Advice) Brief() Advice {
 // First returns the first action with its preparation and its command, and all warnings. A step that is partial would
 // mislead alone, so the next action follows it, without a command. A fix that begins with [KeepSteps] stays whole,
 // because the other steps may be gone when the reader looks for them.
-func First(a Advice, partial ...ID) Advice {
+func (a Advice) First(partial ...ID) Advice {
 	i := slices.IndexFunc(a.Steps, func(step Step) bool { return step.ID != idClientConfig })
 	if i < 0 {
 		return a

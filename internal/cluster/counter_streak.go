@@ -29,10 +29,10 @@ type CounterStreak struct {
 }
 
 // IsSustained reports whether a streak is too long to be a single burst.
-func IsSustained(s CounterStreak) bool { return s.Bad >= sustainedSamples }
+func (s CounterStreak) IsSustained() bool { return s.Bad >= sustainedSamples }
 
 // HasFsyncStats reports whether a server has reported the number and the duration of its syncs.
-func HasFsyncStats(s *Server) bool {
+func (s *Server) HasFsyncStats() bool {
 	_, hasCount := s.Stats[StatFsyncs]
 	_, hasMillis := s.Stats[StatFsyncMillis]
 	return hasCount && hasMillis

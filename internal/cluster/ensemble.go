@@ -157,13 +157,13 @@ func (e *Ensemble) anyServes() bool {
 }
 
 // IsLeader reports whether a server leads an ensemble, or runs alone.
-func IsLeader(s *Server) bool { return s.Mode == ModeLeader || s.Mode == ModeStandalone }
+func (s *Server) IsLeader() bool { return s.Mode == ModeLeader || s.Mode == ModeStandalone }
 
 // Leaders returns the number of leaders and standalone servers. Other servers only serve while
 // there is a leader, which may not be configured. The number is unknown if there seems to be
 // none, but a server did not report its mode or is not configured.
 func (e *Ensemble) Leaders() (n int, known bool) {
-	n = e.countServers(IsLeader)
+	n = e.countServers((*Server).IsLeader)
 	if quorum, _ := e.HasQuorum(); quorum || n > 0 {
 		return max(n, 1), true
 	}

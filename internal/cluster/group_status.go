@@ -42,7 +42,7 @@ func (s GroupStatus) IsStuck() bool {
 }
 
 // IsReading reports whether a group is behind, but commits.
-func IsReading(status GroupStatus) bool {
+func (status GroupStatus) IsReading() bool {
 	return status == StatusSlow || status == StatusCatchingUp
 }
 

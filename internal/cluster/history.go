@@ -189,8 +189,8 @@ type Responses struct {
 	Peers time.Duration `json:"peers,omitempty"`
 }
 
-// BuiltInResponses returns the response times as the built-in threshold of KafkaBrokerSlow counts them.
-func BuiltInResponses(h *History) map[int32]Responses {
+// ResponsesByBuiltInThreshold returns the response times as the built-in threshold of KafkaBrokerSlow counts them.
+func (h *History) ResponsesByBuiltInThreshold() map[int32]Responses {
 	if h.BuiltInResponses != nil {
 		return h.BuiltInResponses
 	}

@@ -72,7 +72,7 @@ func (t *CopyThrottle) Add(other CopyThrottle) {
 func KnowsReassignments(s *Snapshot) bool { return KnowsISRs(s) && s.Summary.ReassignmentsKnown }
 
 // NewReplicas returns the replicas that a reassignment is adding to a partition, and that are not in sync yet.
-func NewReplicas(p *Partition) (ids []int32) {
+func (p *Partition) NewReplicas() (ids []int32) {
 	for _, id := range p.Adding {
 		if p.State == StateRecorded && !p.InISR(id) {
 			ids = append(ids, id)

@@ -33,10 +33,10 @@ const ShutdownPeriod = time.Minute
 const EndlessRounds = 6
 
 // IsOrderly reports whether a restart looks like a part of a rolling restart that is going well.
-func IsOrderly(r Restart) bool { return !r.IsSuspect && !r.IsOutOfTurn }
+func (r Restart) IsOrderly() bool { return !r.IsSuspect && !r.IsOutOfTurn }
 
 // IsUnderway reports whether a node is down at some time, or has neither caught up nor had enough time for that.
-func IsUnderway(r Restart, at time.Time) bool {
+func (r Restart) IsUnderway(at time.Time) bool {
 	if !r.Ended.IsZero() && at.After(r.Ended) {
 		return false
 	}
@@ -46,8 +46,8 @@ func IsUnderway(r Restart, at time.Time) bool {
 // InOrderlyRestart reports whether an orderly restart of a node explains an event. Such an event counts for nothing.
 func InOrderlyRestart(s *Snapshot, node string, at time.Time) bool {
 	for _, r := range s.Restarts[node] {
-		if IsUnderway(r, at) {
-			return IsOrderly(r) && r.Stopped.Sub(at) <= ShutdownPeriod
+		if r.IsUnderway(at) {
+			return r.IsOrderly() && r.Stopped.Sub(at) <= ShutdownPeriod
 		}
 	}
 	return false

@@ -18,7 +18,7 @@ func (p Probe) LeadsNowhere() bool {
 }
 
 // IsSilent is LeadsNowhere for a ZooKeeper server.
-func IsSilent(s *Server) bool {
+func (s *Server) IsSilent() bool {
 	return s.Status == ServerRefused || s.Status == ServerTimeout || s.Status == ServerUnresolvable || IsDropped(s.Err)
 }
 
@@ -47,7 +47,7 @@ func (e *ClosedError) Error() string { return e.Err.Error() }
 func (e *ClosedError) Unwrap() error { return e.Err }
 
 // ClosedAt returns when a broker that fails its probe has closed its connection, or zero.
-func ClosedAt(p Probe) time.Time {
+func (p Probe) ClosedAt() time.Time {
 	if closed, ok := errors.AsType[*ClosedError](p.Err); ok {
 		return closed.At
 	}
@@ -56,4 +56,4 @@ func ClosedAt(p Probe) time.Time {
 
 // Hangs reports whether a broker has stopped responding without closing its connection. A process that ends closes it on
 // every kind of network, whatever is found at its address afterwards.
-func Hangs(p Probe) bool { return p.Status == BrokerTimeout && ClosedAt(p).IsZero() }
+func (p Probe) Hangs() bool { return p.Status == BrokerTimeout && p.ClosedAt().IsZero() }

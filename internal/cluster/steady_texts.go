@@ -38,7 +38,7 @@ func TimeFigure(name string, d time.Duration) Figure {
 }
 
 // WithSteadyTexts returns a problem whose texts stay the same for as long as its fault does.
-func WithSteadyTexts(p Problem) Problem {
+func (p Problem) WithSteadyTexts() Problem {
 	p.Text = cmp.Or(p.Steady.Text, p.Text)
 	p.Reason = cmp.Or(p.Steady.Reason, p.Reason)
 	p.Effects = slices.Clone(p.Effects)

@@ -23,14 +23,14 @@ func (v Verdict) String() string {
 // Worse returns the more severe of two verdicts. Critical is more severe than
 // Unknown, which is more severe than Warning.
 func (v Verdict) Worse(o Verdict) Verdict {
-	if VerdictRank(o) > VerdictRank(v) {
+	if o.Rank() > v.Rank() {
 		return o
 	}
 	return v
 }
 
-// VerdictRank returns a number that is higher for a worse verdict. The metric kafka_cluster_health exports it.
-func VerdictRank(v Verdict) int {
+// Rank returns a number that is higher for a worse verdict. The metric kafka_cluster_health exports it.
+func (v Verdict) Rank() int {
 	return [...]int{Healthy: 0, Warning: 1, Unknown: 2, Critical: 3}[v]
 }
 

@@ -15,7 +15,7 @@ import (
 // hash must not leave the host.
 //
 // A command may compare it with the hash of another release, so a new field needs the digest:"omitzero" tag.
-func Digest(c Cluster) string {
+func (c Cluster) Digest() string {
 	c.ExternalURL = ""
 	c.AlertLabels = nil
 	c.SharesState = false

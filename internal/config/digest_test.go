@@ -9,7 +9,7 @@ func TestDigest(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return Digest(cfg.Clusters[0])
+		return cfg.Clusters[0].Digest()
 	}
 	const brokers = `kafka: {brokers: ["k:9092"]}, `
 	seen := map[string]string{}
@@ -57,7 +57,7 @@ alerts: {overrides: {KafkaBrokerDown: {for: 5m}}}
 		t.Fatal(err)
 	}
 	const want = "182d131fb0fabf6c743462ee6fda42d0e4332b0d2b1908e4f5212b917b3e4144"
-	if got := Digest(cfg.Clusters[0]); got != want {
+	if got := cfg.Clusters[0].Digest(); got != want {
 		t.Errorf("got %s, want %s as in 0.6.0", got, want)
 	}
 }

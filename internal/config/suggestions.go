@@ -12,7 +12,7 @@ import (
 // The suggestions in this file replace one key in the groups section of a cluster, so they repeat what it contains now.
 
 // SuggestQuiet returns the YAML that keeps a group from alerting.
-func SuggestQuiet(g Groups, group string) string {
+func (g Groups) SuggestQuiet(group string) string {
 	var b strings.Builder
 	b.WriteString("      quiet:\n")
 	for _, pattern := range append(slices.Clip(g.QuietPatterns), exactly(group)) {
@@ -22,7 +22,7 @@ func SuggestQuiet(g Groups, group string) string {
 }
 
 // SuggestMaxLag returns the YAML that gives a group another max_lag, with its current severity.
-func SuggestMaxLag(g Groups, group string, maxLag time.Duration) string {
+func (g Groups) SuggestMaxLag(group string, maxLag time.Duration) string {
 	own, _ := g.Objective(group)
 	own.Match = exactly(group)
 	own.MaxLag = maxLag

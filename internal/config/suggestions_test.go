@@ -33,7 +33,7 @@ func TestQuietList(t *testing.T) {
 
 func TestUnmatchedObjectives(t *testing.T) {
 	g := parseGroups(t, "      {exclude: test, objectives: [{match: ^paymnets-}, {match: ^pay}, {match: -eu$}, {match: test}, {max_lag: 1h}]}")
-	if got := UnmatchedObjectives(g, []string{"payments-eu", "test"}); !slices.Equal(got, []string{"^paymnets-", "-eu$", "test"}) {
+	if got := g.UnmatchedObjectives([]string{"payments-eu", "test"}); !slices.Equal(got, []string{"^paymnets-", "-eu$", "test"}) {
 		t.Errorf("got %q", got)
 	}
 }
@@ -46,11 +46,11 @@ func FuzzSuggestions(f *testing.F) {
 	f.Fuzz(func(t *testing.T, name string) {
 		name = "g" + name
 		g := parseGroups(t, "      objectives: [{match: ^pay, max_lag: 90s}, {severity: critical}]")
-		quiet := parseGroups(t, SuggestQuiet(g, name))
+		quiet := parseGroups(t, g.SuggestQuiet(name))
 		if !quiet.IsQuiet(name) || quiet.IsQuiet(name+"2") || !quiet.IsQuiet("console-consumer-1") {
 			t.Errorf("got %s", quiet.Quiet)
 		}
-		raised := parseGroups(t, SuggestMaxLag(g, name, 26*time.Hour))
+		raised := parseGroups(t, g.SuggestMaxLag(name, 26*time.Hour))
 		for group, want := range map[string]time.Duration{name: 26 * time.Hour, name + "2": 15 * time.Minute, "pay": 90 * time.Second} {
 			before, _ := g.Objective(group)
 			if got, _ := raised.Objective(group); got.MaxLag != want || got.Severity != before.Severity {

@@ -58,7 +58,7 @@ func (c *Client) checkControllerLeads(ctx context.Context, n Node) (err error) {
 	case identity.Quorum:
 		var quorum *cluster.Quorum
 		quorum, err = c.Quorum(ctx, n)
-		if err == nil && !cluster.HasMajority(quorum) {
+		if err == nil && !quorum.HasMajority() {
 			return fmt.Errorf("%s: controller %d: too few other controllers are following it", n, quorum.Leader)
 		}
 	case identity.IsMigrating:

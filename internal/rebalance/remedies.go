@@ -32,7 +32,7 @@ var (
 )
 
 // Remedy returns what to do about a reason.
-func Remedy(reason Reason) advice.Advice {
+func (reason Reason) Remedy() advice.Advice {
 	// Without metadata, no rule can be applied.
 	if reason == MetadataUnavailable {
 		return repairMetadata

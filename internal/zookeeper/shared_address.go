@@ -50,7 +50,7 @@ func (s *server) observe(server cluster.Server) (shared bool) {
 		s.last.Stats = maps.Clone(server.Stats) // the caller adds to its own
 		return last.Mode != "" && differs(&last, &server)
 	default:
-		return served && cluster.IsSilent(&server)
+		return served && server.IsSilent()
 	}
 }
 

@@ -54,7 +54,7 @@ func (l *life) checkCover(p *cluster.Problem, s *cluster.Snapshot, said report) 
 // notePromise keeps the first "fires in" of a problem since the last change. It leaves out forecasts.
 func (l *life) notePromise(p *cluster.Problem, s *cluster.Snapshot, said report) {
 	d := p.Decision
-	if cluster.IsQuiet(d.Rule) || d.Rule == cluster.RuleCovered || d.Rule == cluster.RuleExpected || !s.Finished.Before(d.Time) {
+	if d.Rule.IsQuiet() || d.Rule == cluster.RuleCovered || d.Rule == cluster.RuleExpected || !s.Finished.Before(d.Time) {
 		return
 	}
 	if _, isKnown := l.alerts.promises[p.Key]; isKnown {

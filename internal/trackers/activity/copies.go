@@ -83,7 +83,7 @@ func measureCopies(s *cluster.Snapshot) map[int32]cluster.Copies {
 			continue
 		}
 		name := cluster.NameOf(t, p)
-		for _, id := range cluster.NewReplicas(p) {
+		for _, id := range p.NewReplicas() {
 			whole, isLeaderKnown := s.Broker(p.Leader).ReplicaSize(name)
 			// A replica that is newer than its broker's sizes had copied nothing when these were read.
 			copied, _ := s.Broker(id).ReplicaSize(name)

@@ -27,7 +27,7 @@ func followLog(s *cluster.Snapshot, last LogPosition) LogPosition {
 		return last
 	}
 	// A leader that most voters have not just fetched from may have been replaced, and would report an old position.
-	if 2*len(cluster.LateVoters(q)) >= len(q.Voters) {
+	if 2*len(q.LateVoters()) >= len(q.Voters) {
 		return last
 	}
 	return LogPosition{Epoch: q.Epoch, Offset: q.HighWatermark}

@@ -50,14 +50,14 @@ func sampleFsyncs(last cluster.CounterStreak, server *cluster.Server, now time.T
 	next := cluster.CounterStreak{At: now, Count: server.Stats[cluster.StatFsyncs], Millis: server.Stats[cluster.StatFsyncMillis]}
 	syncs, millis := growth(last, next)
 	if syncs == 0 {
-		return keepStreak(last, next, fsyncExpiry), cluster.HasFsyncStats(server)
+		return keepStreak(last, next, fsyncExpiry), server.HasFsyncStats()
 	}
 	next.Mean = time.Duration(millis / syncs * float64(time.Millisecond))
 	if next.Mean >= slowFsync {
 		next.Bad = last.Bad + 1
 		next.LastBad = now
 	}
-	return next, cluster.HasFsyncStats(server)
+	return next, server.HasFsyncStats()
 }
 
 // sampleRejections extends the streak if the server has rejected a connection since the last sample.

@@ -61,7 +61,7 @@ func (t *trend) observe(g *group) {
 		t.Level = current
 	}
 	t.record(current)
-	if !cluster.IsReading(g.Verdict.Status) || current.Age <= g.MaxLag {
+	if !g.Verdict.Status.IsReading() || current.Age <= g.MaxLag {
 		return
 	}
 	stayed := g.now.Sub(t.Level.At)

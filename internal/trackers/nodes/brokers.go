@@ -53,7 +53,7 @@ func (t *Tracker) previousPoll() *cluster.Snapshot { return cmp.Or(t.previous, &
 func (t *Tracker) isControlledShutdown(s *cluster.Snapshot, b *cluster.Broker) bool {
 	previous := t.previousPoll()
 	old := previous.Broker(b.ID)
-	if old == nil || cluster.Hangs(b.Probe) {
+	if old == nil || b.Probe.Hangs() {
 		return false
 	}
 	// The process has kept running, so it has lost its session.
@@ -61,7 +61,7 @@ func (t *Tracker) isControlledShutdown(s *cluster.Snapshot, b *cluster.Broker) b
 		return false
 	}
 	// If the broker stopped during the previous poll, that poll may have read the ISRs before.
-	wasStopped := !old.Probe.Answered() && !cluster.ClosedAt(old.Probe).After(previous.Started)
+	wasStopped := !old.Probe.Answered() && !old.Probe.ClosedAt().After(previous.Started)
 	if wasStopped && cluster.KnowsISRs(previous) && !isHandingOver(previous, b.ID) {
 		return false
 	}
@@ -118,7 +118,7 @@ func harmingBrokers(s *cluster.Snapshot) map[int32]bool {
 	registered := s.RegisteredBrokers()
 	metadata, _ := s.Metadata.Get()
 	for t, p := range metadata.Partitions() {
-		lost := cluster.LostReplicas(t, p, registered)
+		lost := t.LostReplicas(p, registered)
 		if len(lost) == 0 || len(p.Replicas) == 1 || cluster.AcceptsLoss(s, t.Name, lost) {
 			continue
 		}

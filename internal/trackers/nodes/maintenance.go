@@ -71,7 +71,7 @@ func (t *Tracker) addReportedStarts(s *cluster.Snapshot) (events []cluster.Event
 		}
 		if r := t.record(a.Node); r.started.Before(beginning(a)) && r.started.Before(a.Done) {
 			r.started = a.Done
-			text := "A restart of " + cluster.NameNodes(s, []string{a.Node}) + " was reported" + cluster.ByAndReason(a)
+			text := "A restart of " + cluster.NameNodes(s, []string{a.Node}) + " was reported" + a.ByAndReason()
 			events = append(events, cluster.NodeEvent(s, a.Node, text))
 		}
 	}

@@ -109,7 +109,7 @@ func hasJustJoined(s *cluster.Snapshot, b *cluster.Broker) bool {
 // followRefusal finds the restarts in which no poll sees that the broker has lost its registration.
 func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.Broker) {
 	r := o.registration
-	isRefusing := b.Probe.LeadsNowhere() && !cluster.Hangs(b.Probe)
+	isRefusing := b.Probe.LeadsNowhere() && !b.Probe.Hangs()
 	if old := t.previousPoll().Broker(b.ID); isRefusing && o.start == nil && old != nil && old.Probe.Answered() {
 		r.refusal = cmp.Or(r.refusal, &refusal{since: s.Finished})
 	}

@@ -60,7 +60,7 @@ func (o observation) followRestart(now time.Time) (isNew bool) {
 	if r.Started.IsZero() && now.Sub(r.Stopped) >= maxDowntime {
 		r.IsSuspect = true
 	}
-	if o.harmsClients && cluster.IsUnderway(*r, now) {
+	if o.harmsClients && r.IsUnderway(now) {
 		r.IsSuspect = true
 	}
 	if o.isRunning && r.Started.IsZero() && o.hasKeptRunning {
@@ -91,7 +91,7 @@ func (o observation) addStop(now time.Time) bool {
 	case r == nil:
 	case r.Started.IsZero():
 		return false
-	case cluster.IsUnderway(*r, now):
+	case r.IsUnderway(now):
 		// The node has failed again while it was catching up.
 		r.Started = time.Time{}
 		r.IsSuspect = true
@@ -152,7 +152,7 @@ func (r *record) turnsOfOthers(peers []observation, since time.Time) (most int) 
 	for _, peer := range peers {
 		n := 0
 		for _, restart := range peer.restarts {
-			if peer.record != r && cluster.IsOrderly(restart) && !restart.Stopped.Before(since) {
+			if peer.record != r && restart.IsOrderly() && !restart.Stopped.Before(since) {
 				n++
 			}
 		}

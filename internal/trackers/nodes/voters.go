@@ -24,7 +24,7 @@ func (t *Tracker) observeControllers(s *cluster.Snapshot) (all []observation) {
 }
 
 func controllerStatus(q *cluster.Quorum, v cluster.QuorumReplica) status {
-	if !slices.Contains(cluster.LateVoters(q), v) {
+	if !slices.Contains(q.LateVoters(), v) {
 		return status{isRunning: true, isInSync: true}
 	}
 	// A controller that is only a little late may just be busy.
