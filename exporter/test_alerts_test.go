@@ -91,7 +91,7 @@ func TestAlertTestIsScraped(t *testing.T) {
 	expect(t, e, "/clusters/a/history/"+id, "TEST KafkaConsumerGroupLagging")
 }
 
-// checkTestInPrometheus evaluates the short rules on the scrape of a test. A second replica has the real alert, which
+// checkTestInPrometheus evaluates the rules on the scrape of a test. A second replica has the real alert, which
 // has begun in the same second, so that its lookups also match the texts of the test.
 func checkTestInPrometheus(t *testing.T, scrape string) {
 	t.Helper()

@@ -27,7 +27,7 @@ func TestSecondFailure(t *testing.T) {
 		s := silenceFirstAlert(t, "KafkaUnderMinISR", "--zookeeper.servers="+c.ZooKeeperConnect())
 		must(t, c.Broker(2).Kill())
 		must(t, c.Broker(1).Kill())
-		s.await(s.current, "/alertmanager", "KafkaNewFailure", "severity:critical", "New: broker 1, broker 2.", "orders-0")
+		s.await("/alertmanager", "KafkaNewFailure", "severity:critical", "New: broker 1, broker 2.", "orders-0")
 		s.expectOneNewAlert()
 	})
 	t.Run("a worse alert", func(t *testing.T) {
@@ -38,18 +38,16 @@ func TestSecondFailure(t *testing.T) {
 		must(t, c.Broker(0).KillAndExpire(t.Context()))
 		s := silenceFirstAlert(t, "KafkaOfflinePartitions", "--kafka.brokers="+strings.Join(c.Bootstrap(), ","))
 		must(t, c.Broker(2).Kill())
-		for _, in := range []*inbox{s.current} {
-			s.await(in, "/alertmanager", "alertname:KafkaUnderMinISR", "New: broker 2.", "effects:producers with acks=all fail")
-		}
+		s.await("/alertmanager", "alertname:KafkaUnderMinISR", "New: broker 2.", "Effect: producers with acks=all fail")
 		s.expectOneNewAlert()
 	})
 }
 
-// silencedCluster is monitored with today's rules, and with those of the last release that lacks KafkaNewFailure.
+// silencedCluster is a cluster whose first alert has been silenced.
 type silencedCluster struct {
 	*program
-	current *inbox
-	since   time.Time
+	inbox *inbox
+	since time.Time
 }
 
 func silenceFirstAlert(t *testing.T, name string, flags ...string) *silencedCluster {
@@ -63,22 +61,20 @@ func silenceFirstAlert(t *testing.T, name string, flags ...string) *silencedClus
 	example, err := os.ReadFile(root + "/deploy/alertmanager.yml")
 	must(t, err)
 	routes := strings.Replace(string(example), "[evenkeel.tmpl]", fmt.Sprintf("[%q]", root+"/deploy/evenkeel.tmpl"), 1)
-	s.current = startInboxWith(t, routes)
-	startPrometheus(t, s.url, s.current.alertmanager.url, "15s", []string{rules + "/*.yml"})
-	for _, in := range []*inbox{s.current} {
-		s.await(in, "/alertmanager", name)
-		for _, a := range in.unsilenced(t) {
-			in.silence(t, a.Labels)
-		}
+	s.inbox = startInboxWith(t, routes)
+	startPrometheus(t, s.url, s.inbox.alertmanager.url, "15s", []string{rules + "/*.yml"})
+	s.await("/alertmanager", name)
+	for _, a := range s.inbox.unsilenced(t) {
+		s.inbox.silence(t, a.Labels)
 	}
 	s.since = time.Now()
 	return s
 }
 
-func (s *silencedCluster) await(in *inbox, texts ...string) {
+func (s *silencedCluster) await(texts ...string) {
 	message := ""
 	s.waitFor(fmt.Sprintf("a notification says %q", texts), 5*time.Minute, func() (err error) {
-		message, err = in.find(texts)
+		message, err = s.inbox.find(texts)
 		return err
 	})
 	s.t.Logf("after %s: %s", time.Since(s.since).Round(time.Second), message)
@@ -87,7 +83,7 @@ func (s *silencedCluster) await(in *inbox, texts ...string) {
 func (s *silencedCluster) expectOneNewAlert() {
 	_, text, _ := run(s.t, "check", "--url="+s.url)
 	s.t.Log(text)
-	if all := s.current.unsilenced(s.t); len(all) != 1 {
+	if all := s.inbox.unsilenced(s.t); len(all) != 1 {
 		s.t.Errorf("want one new alert, got %v", all)
 	}
 }

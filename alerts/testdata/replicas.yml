@@ -158,7 +158,6 @@ tests:
       - {series: 'kafka_problem_diagnosis_timestamp_seconds{cluster="eu-1", kafka_cluster="c", alert="KafkaConsumerGroupLagging", consumergroup="a\"b", explanation="Another cluster"}', values: 99x60}
       - {series: 'kafka_problem_diagnosis_timestamp_seconds{cluster="eu.1", kafka_cluster="c", alert="KafkaConsumerGroupLagging", consumergroup="other", explanation="Another group"}', values: 99x60}
       - {series: 'kafka_alert_firing{kafka_cluster="c", alert="KafkaBrokerDown", broker="2"}', values: 60x60}
-      - {series: 'kafka_problem_diagnosis_timestamp_seconds{kafka_cluster="c", alert="KafkaBrokerDown", broker="2", fallback_for="KafkaUnderMinISR: broker 2", explanation="For old rules"}', values: 60x60}
       - {series: 'kafka_alert_firing{instance="a", env="prod", kafka_cluster="c", alert="KafkaUnderMinISR"}', values: 60x60}
       - {series: 'kafka_problem_diagnosis_timestamp_seconds{instance="b", env="test", kafka_cluster="c", alert="KafkaUnderMinISR", explanation="Another cluster"}', values: 99x60}
       - {series: 'kafka_problem_diagnosis_timestamp_seconds{instance="a", env="prod", kafka_cluster="c", alert="KafkaUnderMinISR", explanation="Writes fail", first_step="Start it."}', values: 60x60}

@@ -28,9 +28,9 @@ receivers:
     slack_configs: [{api_url: "http://chat.example.org/kafka", text: 'BEGIN{{ template "telegram.default.message" . }}END'}]
 `
 
-// TestShortRules checks what a team gets from two replicas with the rule file as it is checked in. The same
+// TestTeamRules checks what a team gets from two replicas with the rule file as it is checked in. The same
 // faults must also alert with minimal metrics.
-func TestShortRules(t *testing.T) {
+func TestTeamRules(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 3, Controllers: 1})
@@ -68,9 +68,9 @@ alerts:
 	in := startInboxWith(t, teamRoutes)
 	prometheus := startPrometheus(t, first.url+","+second.url, in.alertmanager.url, "2s", []string{rules})
 	minimal := startMinimal(t, settings, rules, len(groups))
-	awaitMinimal := func(form string, patterns ...string) {
-		first.waitFor(fmt.Sprintf("the %s rules notify %q with minimal metrics", form, patterns), 3*time.Minute, func() error {
-			_, err := minimal[form].match(patterns)
+	awaitMinimal := func(patterns ...string) {
+		first.waitFor(fmt.Sprintf("a notification with minimal metrics matches %q", patterns), 3*time.Minute, func() error {
+			_, err := minimal.match(patterns)
 			return err
 		})
 	}
@@ -88,10 +88,8 @@ alerts:
 		must(t, consumer.Stop())
 	}
 	await("/kafka", "no members", groups[0])
-	for form := range minimal {
-		for _, group := range groups {
-			awaitMinimal(form, "KafkaConsumerGroupLagging", "no members", group)
-		}
+	for _, group := range groups {
+		awaitMinimal("KafkaConsumerGroupLagging", "no members", group)
 	}
 	// Stalled groups have the longest diagnosis.
 	for _, group := range groups {
@@ -107,10 +105,8 @@ alerts:
 	}
 	must(t, c.Broker(2).KillAndExpire(ctx))
 	await("/kafka", "Broker 2 in cluster prod is down", "Start broker 2")
-	for form := range minimal {
-		awaitMinimal(form, "Broker 2 in cluster prod is down", "Start broker 2")
-		awaitMinimal(form, "KafkaManyBrokersDown")
-	}
+	awaitMinimal("Broker 2 in cluster prod is down", "Start broker 2")
+	awaitMinimal("KafkaManyBrokersDown")
 
 	first.waitFor("both replicas have all alerts", time.Minute, func() error {
 		n, err := prometheus.count("kafka_alert_firing")
@@ -127,29 +123,20 @@ alerts:
 	}
 }
 
-// startMinimal starts two shards with minimal metrics, and a Prometheus for each form of the rules. It returns their
-// inboxes by form.
-func startMinimal(t *testing.T, settings, shortRules string, groups int) map[string]*inbox {
-	// With a threshold, the long rule reads the metrics of the brokers. With this severity, it does not replace KafkaBrokerDown.
+// startMinimal starts two shards with minimal metrics and a Prometheus, and returns what they notify.
+func startMinimal(t *testing.T, settings, rules string, groups int) *inbox {
+	// With this severity, the alert does not replace KafkaBrokerDown.
 	configFlag := "--config.file=" + tempFile(t, settings+"    KafkaManyBrokersDown: {threshold: 1, for: 10s, severity: info}\n")
 	first := start(t, configFlag, "--metrics.minimal", "--shard=0/2")
 	second := start(t, configFlag, "--metrics.minimal", "--shard=1/2")
-	longRules := t.TempDir()
-	if status, _, errs := run(t, "rules", configFlag, "--output="+longRules); status != 0 {
-		t.Fatal(errs)
-	}
-	inboxes := map[string]*inbox{}
-	for form, rules := range map[string]string{"short": shortRules, "long": filepath.Join(longRules, "*.yml")} {
-		in := startInboxWith(t, teamRoutes)
-		inboxes[form] = in
-		prometheus := startPrometheus(t, first.url+","+second.url, in.alertmanager.url, "2s", []string{rules})
-		first.waitFor("each group has one status", 2*time.Minute, func() error {
-			n, err := prometheus.count(`kafka_consumergroup_status{status="ok"} == 1 unless on () kafka_consumergroup_status == 0`)
-			if err == nil && n != groups {
-				err = fmt.Errorf("got %d series", n)
-			}
-			return err
-		})
-	}
-	return inboxes
+	in := startInboxWith(t, teamRoutes)
+	prometheus := startPrometheus(t, first.url+","+second.url, in.alertmanager.url, "2s", []string{rules})
+	first.waitFor("each group has one status", 2*time.Minute, func() error {
+		n, err := prometheus.count(`kafka_consumergroup_status{status="ok"} == 1 unless on () kafka_consumergroup_status == 0`)
+		if err == nil && n != groups {
+			err = fmt.Errorf("got %d series", n)
+		}
+		return err
+	})
+	return in
 }

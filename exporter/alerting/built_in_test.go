@@ -1,0 +1,31 @@
+package alerting
+
+import (
+	"log/slog"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/alerts/ruler"
+	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/config"
+)
+
+// An alert whose rule is not found after an upgrade would notify again.
+func TestAlertsOfLastReleaseAreRestored(t *testing.T) {
+	file, err := state.Read("../cli/testdata/releases/0.10.0/state.json", slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	clusterRules, processRules, err := builtInRules(config.Alerts{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, rules := range map[string][]*ruler.Rule{"prod": clusterRules, Process: processRules} {
+		stored := file.Cluster(name).Alerts
+		e := ruler.New(ruler.Options{Rules: rules})
+		e.Restore(stored, time.Now())
+		if restored := e.Save(); len(stored) == 0 || len(restored) != len(stored) {
+			t.Errorf("%q: restored %v of %v", name, restored, stored)
+		}
+	}
+}
