@@ -24,7 +24,7 @@ var examples = map[string][]string{
 	"accept":       {"accept --cluster=prod"},
 	"test-alert":   {"test-alert KafkaOfflinePartitions", "test-alert KafkaConsumerGroupLagging --group=billing --for=10m"},
 	"config-check": {"config-check evenkeel.yml"},
-	"rules":        {"rules --short --output=/etc/prometheus/rules"},
+	"rules":        {"rules --output=/etc/prometheus/rules"},
 	"version":      {"version"},
 }
 

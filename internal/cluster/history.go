@@ -94,8 +94,6 @@ type SavedHistory struct {
 	// thousands of them.
 	StuckChecksums map[int32]uint32 `json:"stuck_checksums,omitempty"`
 	// Software is only set in the state of 0.5.0 and earlier.
-	//
-	// Deprecated: Use [Snapshot.Restarts] to recognize planned restarts.
 	Software map[int32]string `json:"software,omitempty"`
 	// CatchUps contains the progress of each broker that has out-of-sync replicas.
 	CatchUps map[int32]CatchUp `json:"catch_ups,omitempty"`

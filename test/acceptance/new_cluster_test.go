@@ -63,8 +63,7 @@ func (m *pagedCluster) wantOnlyWatchdog() {
 	}
 }
 
-// TestRecreatedCluster watches one cluster as disposable and as usual. For the latter, Prometheus has the rules of an
-// earlier release.
+// TestRecreatedCluster watches one cluster as disposable and as usual.
 func TestRecreatedCluster(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {

@@ -16,7 +16,7 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// unannouncedScript is the loop that 0.5.0 documented, and that operators still run.
+// unannouncedScript restarts the brokers without announcing maintenance.
 const unannouncedScript = `set -e
 for broker in 0 1 2; do
 	evenkeel check --restart=$broker --wait=30m
@@ -26,7 +26,7 @@ done
 evenkeel check --restart=0 --wait=30m
 `
 
-// unheldScript is the loop that 0.6.0 documented.
+// unheldScript announces maintenance without a hold.
 const unheldScript = `set -e
 for broker in 0 1 2; do
 	evenkeel maintenance $broker --cluster=c --for=30m --wait=30m
