@@ -3,7 +3,7 @@ global:
   scrape_interval: 15s
   evaluation_interval: 15s
 rule_files:
-  - /etc/prometheus/rules/evenkeel-*.yml # evenkeel rules --short --output=/etc/prometheus/rules
+  - /etc/prometheus/rules/evenkeel-*.yml # evenkeel rules --output=/etc/prometheus/rules
   # With the Debian package, use this instead: /usr/share/evenkeel/short-rules.yml
 scrape_configs:
   - job_name: evenkeel
