@@ -34,6 +34,7 @@ func TestAPIServer(t *testing.T) {
 				run(t, "kubectl", "apply", "--kustomize="+directory)
 			}
 			waitForPods(t, "evenkeel-state")
+			checkEachAlertOnce(t, installedAlerts(t))
 			run(t, "kubectl", "delete", "--kustomize=../kubernetes-persistent")
 			run(t, "kubectl", "delete", "--kustomize=../kubernetes/monitoring")
 		})
@@ -85,8 +86,13 @@ func (h helmBinary) testReadme(t *testing.T) {
 func (h helmBinary) testUpgrade(t *testing.T, file string) {
 	h.installReleased(t, file)
 	before := identities(t, "pvc,deployments")
-	h.upgrade(t, "--reuse-values")
-	h.upgrade(t, "--values="+file)
+	hadRules := len(installedAlerts(t)) > 0
+	for _, flag := range []string{"--reuse-values", "--values=" + file} {
+		h.upgrade(t, flag)
+		if hadRules {
+			checkEachAlertOnce(t, installedAlerts(t))
+		}
+	}
 	if after := identities(t, "pvc,deployments"); after != before {
 		t.Errorf("got %s, had %s", after, before)
 	}
@@ -125,10 +131,17 @@ func (h helmBinary) testPersistence(t *testing.T) {
 
 func (h helmBinary) testRules(t *testing.T) {
 	h.install(t, chartDir, setImage, "--values="+tempFile(t, withEmptyGroup))
-	manyLabels := "--values=" + tempFile(t, withClusterLabels(12))
-	h.upgrade(t, manyLabels)
-	rendered := run(t, string(h), "template", "applied", chartDir, setImage, manyLabels, "--skip-tests")
+	const allRules = "--set=prometheusRule.enabled=true"
+	h.upgrade(t, allRules)
+	rendered := run(t, string(h), "template", "applied", chartDir, setImage, allRules, "--skip-tests")
 	run(t, "kubectl", "apply", "--dry-run=server", "--filename="+tempFile(t, rendered))
+}
+
+// installedAlerts returns the name of each alerting rule in the Kubernetes cluster.
+func installedAlerts(t *testing.T) []string {
+	t.Helper()
+	const names = "--output=jsonpath={.items[*].spec.groups[*].rules[*].alert}"
+	return strings.Fields(run(t, "kubectl", "get", "prometheusrules", "--all-namespaces", names))
 }
 
 // waitForPods waits until there is exactly one pod for each claim.

@@ -281,6 +281,29 @@ func TestConflicts(t *testing.T) {
 	}
 }
 
+// TestRemovedValues checks that the chart refuses former names. If it ignored state.kind, Helm would delete the volume.
+func TestRemovedValues(t *testing.T) {
+	for _, text := range []string{
+		"replicas: 2",
+		"state: {kind: pvc}",
+		"serviceMonitor: {enabled: true, endpoint: {honorLabels: true}}",
+		"prometheusRule: {files: [kafka.yml]}",
+		"networkPolicy: {to: [{ports: [{port: 9092}]}]}",
+	} {
+		if _, err := (release{name: "evenkeel"}).render(t, values(t, text)); err == nil {
+			t.Errorf("%s: no error", text)
+		}
+	}
+}
+
+// TestNullValues checks that a key without a value has its default.
+func TestNullValues(t *testing.T) {
+	all := helm(t, "{replicaCount: , persistence: , ingress: , metrics: , podMonitor: }")
+	if got := *ofType[*apps.Deployment](all)[0].Spec.Replicas; got != 1 {
+		t.Errorf("got %d replicas", got)
+	}
+}
+
 // TestOverrides checks that the chart changes rules like `evenkeel rules`. Its rules need no thresholds,
 // because it gives them to evenkeel.
 func TestOverrides(t *testing.T) {
@@ -347,14 +370,22 @@ func TestUpgrade(t *testing.T) {
 	}
 }
 
-// checkUpgrade checks that no resource disappears, and that what is immutable stays the same.
+// checkUpgrade checks that no resource disappears, that what is immutable stays the same, and that an installation
+// with rules has each alert once.
 func checkUpgrade(t *testing.T, before, after []runtime.Object) {
 	t.Helper()
+	if len(alertsInResources(before)) > 0 {
+		checkEachAlertOnce(t, alertsInResources(after))
+	}
 	now := map[string]any{}
 	for _, o := range after {
 		now[nameOf(o)] = lasting(o)
 	}
 	for _, o := range before {
+		// `kubectl apply` leaves a removed resource behind, which does no harm if it has no rules.
+		if rule, ok := o.(*monitoring.PrometheusRule); ok && len(rule.Spec.Groups) == 0 {
+			continue
+		}
 		is, found := now[nameOf(o)]
 		if was := lasting(o); !found || !reflect.DeepEqual(is, was) {
 			t.Errorf("%s: %v, was %v", nameOf(o), is, was)

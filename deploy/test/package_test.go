@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"reflect"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -34,6 +33,8 @@ func debian(t *testing.T) string {
 	}
 	write(t, filepath.Join(dir, "bin/evenkeel"), read(t, binary(t)))
 	run(t, "../package/docs.sh", filepath.Join(dir, "bin/package"), binary(t))
+	// The paths in nfpm.yaml are relative to the working directory.
+	defer t.Chdir(workingDirectory(t))
 	t.Chdir(dir)
 	config, err := nfpm.ParseFileWithEnvMapping("deploy/nfpm.yaml", func(name string) string {
 		return map[string]string{"VERSION": "1.2.3", "ARCH": "amd64"}[name]
@@ -62,25 +63,37 @@ func debian(t *testing.T) string {
 	return file
 }
 
-// TestDebianPackage installs the package in an empty root, upgrades it and removes it.
-func TestDebianPackage(t *testing.T) {
+func workingDirectory(t *testing.T) string {
+	t.Helper()
+	dir, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// emptyRoot returns a directory, and a function that runs dpkg with that directory as its root.
+func emptyRoot(t *testing.T) (root string, dpkg func(args ...string)) {
+	t.Helper()
 	if os.Getuid() != 0 {
 		t.Skip("only root can install packages")
 	}
-	guide := read(t, "../../docs/alerts.md")
-	reference := read(t, "../../docs/reference/alerting.md")
-	shortRules := read(t, "../../alerts/rules.yml")
-	deb := debian(t)
-	root := t.TempDir()
+	root = t.TempDir()
 	write(t, filepath.Join(root, "var/lib/dpkg/status"), "")
 	for _, dir := range []string{"var/lib/dpkg/updates", "var/lib/dpkg/info", "var/log", "etc"} {
 		if err := os.MkdirAll(filepath.Join(root, dir), 0o755); err != nil {
 			t.Fatal(err)
 		}
 	}
-	dpkg := func(args ...string) {
+	return root, func(args ...string) {
 		run(t, "dpkg", append([]string{"--root=" + root, "--force-script-chrootless", "--force-depends", "--log=" + root + "/var/log/dpkg.log"}, args...)...)
 	}
+}
+
+// TestDebianPackage installs the package in an empty root, upgrades it and removes it.
+func TestDebianPackage(t *testing.T) {
+	root, dpkg := emptyRoot(t)
+	deb := debian(t)
 	dpkg("-i", deb)
 	// Only root and the service may read passwords.
 	group := regexp.MustCompile(`(?m)^evenkeel:[^:]*:(\d+):`).FindStringSubmatch(read(t, filepath.Join(root, "etc/group")))[1]
@@ -90,22 +103,6 @@ func TestDebianPackage(t *testing.T) {
 		}
 	}
 	run(t, filepath.Join(root, "usr/bin/evenkeel"), "config-check", filepath.Join(root, "etc/evenkeel/evenkeel.yml"))
-
-	// Prometheus accepts a pattern that matches nothing.
-	pattern := regexp.MustCompile(`/usr/share/evenkeel/alerts/\S+\.yml`).FindString(reference)
-	longFiles := glob(t, root+pattern)
-	if all := glob(t, root+"/usr/share/evenkeel/alerts/*"); !slices.Equal(longFiles, all) {
-		t.Errorf("the manual's %q matches %v, want %v", pattern, longFiles, all)
-	}
-	for _, file := range longFiles {
-		if strings.Contains(read(t, file), "kafka_alert_firing") {
-			t.Errorf("%s has short rules, so each alert would fire twice", file)
-		}
-	}
-	shortFile := regexp.MustCompile(`/usr/share/evenkeel/[\w-]+\.yml`).FindString(guide)
-	if read(t, root+shortFile) != shortRules {
-		t.Errorf("the manual's %q does not have the short rules", shortFile)
-	}
 
 	// Only purge removes what is not part of the package.
 	const mine = "clusters: [{name: mine, kafka: {brokers: [k:1]}}]\n"

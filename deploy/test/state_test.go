@@ -66,7 +66,6 @@ func TestSharing(t *testing.T) {
 		"{}":                                   false,
 		"{shards: 2}":                          false,
 		"{shareState: true}":                   true,
-		"{replicas: 2}":                        true,
 		"{replicaCount: 2}":                    true,
 		"{replicaCount: 2, shareState: null}":  true,
 		"{replicaCount: 2, shareState: false}": false,

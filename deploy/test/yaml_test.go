@@ -73,6 +73,10 @@ func checkUnchanged(t *testing.T, values string) {
 		if !strings.HasPrefix(path, ".config.") {
 			continue
 		}
+		// Helm reads off as false, which is the same mode for evenkeel.
+		if strings.HasSuffix(path, ".rebalance.mode") && want == "off" {
+			want = "false"
+		}
 		if !found || value != want {
 			t.Errorf("%s: got %q, want %q", path, value, want)
 		}

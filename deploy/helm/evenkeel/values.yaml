@@ -100,7 +100,6 @@ podMonitor:
 # Alerts for the Prometheus operator. Change them in config.alerts.overrides
 prometheusRule:
   enabled: false                # with several releases, enable it in one of them
-  short: false                  # recommended: the [short rules](#alerts); with several releases, set it in all of them
   namespace: ""                 # default: the namespace of the release
   labels: {}                    # such as release: kube-prometheus-stack
 

@@ -9,7 +9,6 @@
 {{- if .root.Values.web.enableLifecycle }}
 - --web.enable-lifecycle
 {{- end }}
-{{- /* This is a flag, because an older image would ignore the variable and let all users write. */}}
 {{- with .root.Values.web.adminUsers }}
 - {{ printf "--web.admin-users=%s" (join "," .) | quote }}
 {{- end }}
@@ -182,7 +181,6 @@ env:
   - name: EVENKEEL_CONFIG
     value: /etc/evenkeel/config/{{ if $values.existingConfig.secret }}{{ $values.existingConfig.key }}{{ else }}evenkeel.yml{{ end }}
   {{- if not (hasKey . "isTest") }}
-  {{- /* Older images ignore these variables, but would reject the flags. */}}
   {{- if not $values.persistence.enabled }}
   - {name: EVENKEEL_STATE_EPHEMERAL_DIR, value: /var/lib/evenkeel}
   {{- end }}
