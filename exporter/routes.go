@@ -23,7 +23,7 @@ func (e *Exporter) Handler() http.Handler {
 		}
 		mux.ServeHTTP(w, r)
 	})
-	return withHeaders(e.checkHost(http.NewCrossOriginProtection().Handler(e.reports.Identify(routes))))
+	return withHeaders(e.checkHost(http.NewCrossOriginProtection().Handler(e.identify(routes))))
 }
 
 // checkHost rejects requests for other hosts than web.allowed_hosts. A page in a browser sends
@@ -63,7 +63,7 @@ func (e *Exporter) routes() map[string]http.HandlerFunc {
 
 		// Group names may contain slashes.
 		"GET /api/v1/clusters/{name}/groups/{group...}": e.api.Group,
-		"GET /api/v1/clusters/{name}/restart":           e.asQuestion(e.reports.RestartAPI),
+		"GET /api/v1/clusters/{name}/restart":           e.asQuestion(e.serveRestartAPI),
 	}
 	maps.Copy(routes, e.page.Routes())
 	return routes

@@ -14,7 +14,6 @@ import (
 	"github.com/evenkeel/evenkeel/alerts/alert"
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/exporter/api"
-	"github.com/evenkeel/evenkeel/exporter/commands"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -41,12 +40,12 @@ func (e *Exporter) serveAlertTest(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, api.UnknownClusterError(name).Error(), http.StatusBadRequest)
 		return
 	}
-	var q commands.AlertTest
+	var q api.AlertTest
 	if err := json.NewDecoder(r.Body).Decode(&q); err != nil || !testID.MatchString(q.ID) {
 		http.Error(w, "invalid request: use evenkeel test-alert", http.StatusBadRequest)
 		return
 	}
-	var status commands.AlertTestStatus
+	var status api.AlertTestStatus
 	var err error
 	switch step := r.FormValue("step"); step {
 	case "check":
@@ -65,7 +64,7 @@ func (e *Exporter) serveAlertTest(w http.ResponseWriter, r *http.Request) {
 	api.WriteJSON(w, status)
 }
 
-func (e *Exporter) startAlertTest(r *http.Request, watcher *watch.Watcher, q commands.AlertTest) error {
+func (e *Exporter) startAlertTest(r *http.Request, watcher *watch.Watcher, q api.AlertTest) error {
 	t, _, err := e.newAlertTest(r, watcher, q)
 	if err != nil {
 		return err
@@ -79,7 +78,7 @@ func (e *Exporter) startAlertTest(r *http.Request, watcher *watch.Watcher, q com
 }
 
 // newAlertTest returns the test that a request asks for, and whether the real alert is pending.
-func (e *Exporter) newAlertTest(r *http.Request, watcher *watch.Watcher, q commands.AlertTest) (t cluster.AlertTest, isPending bool, err error) {
+func (e *Exporter) newAlertTest(r *http.Request, watcher *watch.Watcher, q api.AlertTest) (t cluster.AlertTest, isPending bool, err error) {
 	a, err := e.testableAlert(watcher.Config, &q)
 	if err != nil {
 		return t, false, err
@@ -111,7 +110,7 @@ func (e *Exporter) newAlertTest(r *http.Request, watcher *watch.Watcher, q comma
 }
 
 // testableAlert returns the alert of a test with its overrides, if this instance would send it.
-func (e *Exporter) testableAlert(c config.Cluster, q *commands.AlertTest) (alert.Alert, error) {
+func (e *Exporter) testableAlert(c config.Cluster, q *api.AlertTest) (alert.Alert, error) {
 	table, err := alerts.Table(c.AlertOverrides)
 	if err := cmp.Or(err, q.Validate()); err != nil {
 		return alert.Alert{}, err
@@ -137,11 +136,11 @@ func subjectSeverity(c config.Cluster, s *cluster.Snapshot, a *alert.Alert, subj
 		return "", nil
 	}
 	if known := subjectsOf(s, a.Label); !slices.Contains(known, subject) {
-		hint := commands.Suggest(subject, known)
+		hint := api.Suggest(subject, known)
 		if len(known) == 0 {
 			hint = ", or any other: run evenkeel check"
 		}
-		return "", fmt.Errorf("%w the %s %.200q%s", errUnknownName, commands.SubjectFlags[a.Label], subject, hint)
+		return "", fmt.Errorf("%w the %s %.200q%s", errUnknownName, api.SubjectFlags[a.Label], subject, hint)
 	}
 	switch a.Label {
 	case "consumergroup":
@@ -193,10 +192,10 @@ func subjectsOf(s *cluster.Snapshot, label string) (names []string) {
 	return names
 }
 
-func (e *Exporter) alertTestStatus(watcher *watch.Watcher, id string) (status commands.AlertTestStatus) {
+func (e *Exporter) alertTestStatus(watcher *watch.Watcher, id string) (status api.AlertTestStatus) {
 	status.Scraper, status.IsRunning = watcher.Tests.Scraper(id)
 	for _, sender := range e.alerting.Senders() {
-		delivery := commands.AlertDelivery{Alertmanager: sender.Name(), IsAccepted: sender.HasAccepted("failure", id)}
+		delivery := api.AlertDelivery{Alertmanager: sender.Name(), IsAccepted: sender.HasAccepted("failure", id)}
 		if err := sender.Err(); err != nil {
 			delivery.Error = err.Error()
 		}

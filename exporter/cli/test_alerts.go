@@ -10,6 +10,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/evenkeel/evenkeel/alerts/alert"
+	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/commands"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
@@ -28,8 +29,8 @@ func (f *alertTestFlags) add(app *kingpin.Application) {
 	cmd.Arg("alert", "Name of the alert, such as KafkaOfflinePartitions.").Required().HintOptions(alert.Names()...).StringVar(&f.Alert)
 	cmd.Flag("cluster", "Cluster. Required if the configuration has several.").StringVar(&f.Cluster)
 	f.subjects = map[string]*string{}
-	for _, label := range slices.Sorted(maps.Keys(commands.SubjectFlags)) {
-		f.subjects[label] = cmd.Flag(commands.SubjectFlags[label], "Subject of an alert with the "+label+" label.").NoEnvar().String()
+	for _, label := range slices.Sorted(maps.Keys(api.SubjectFlags)) {
+		f.subjects[label] = cmd.Flag(api.SubjectFlags[label], "Subject of an alert with the "+label+" label.").NoEnvar().String()
 	}
 	cmd.Flag("severity", "Severity of KafkaDiskFilling or KafkaNewFailure: warning (default) or critical.").NoEnvar().StringVar(&f.Severity)
 	durationVar(cmd.Flag("for", "Duration of the test, from 10s to 1h.").Default("5m").NoEnvar(), &f.For)

@@ -17,6 +17,7 @@ import (
 	"github.com/prometheus/prometheus/model/labels"
 
 	"github.com/evenkeel/evenkeel/alerts/alert"
+	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/util/humanize"
 	"github.com/evenkeel/evenkeel/internal/util/timeouts"
@@ -35,7 +36,7 @@ var (
 
 // AlertTestOptions are the options of [FireTest].
 type AlertTestOptions struct {
-	AlertTest
+	api.AlertTest
 	// Cluster may be empty if there is only one.
 	Cluster string
 	By      string
@@ -59,14 +60,14 @@ func FireTest(ctx context.Context, cfg *config.Config, o AlertTestOptions) error
 	if err != nil {
 		return errors.Join(append(all.failures, err)...)
 	}
-	_, errs := askAll(instances, func(i *instance) (*AlertTestStatus, error) { return o.ask(ctx, i, "start") })
+	_, errs := askAll(instances, func(i *instance) (*api.AlertTestStatus, error) { return o.ask(ctx, i, "start") })
 	deadline := time.Now().Add(o.Wait)
-	var statuses []*AlertTestStatus
+	var statuses []*api.AlertTestStatus
 	for n, i := range instances {
 		if errs[n] != nil {
 			continue
 		}
-		var status *AlertTestStatus
+		var status *api.AlertTestStatus
 		status, errs[n] = o.follow(ctx, i, deadline)
 		if errs[n] == nil {
 			statuses = append(statuses, status)
@@ -76,9 +77,9 @@ func FireTest(ctx context.Context, cfg *config.Config, o AlertTestOptions) error
 	return errors.Join(append(all.failures, errs...)...)
 }
 
-func (o *AlertTestOptions) ask(ctx context.Context, i *instance, step string) (*AlertTestStatus, error) {
+func (o *AlertTestOptions) ask(ctx context.Context, i *instance, step string) (*api.AlertTestStatus, error) {
 	r := request{method: http.MethodPost, path: "test-alert", query: url.Values{"by": {o.By}, "step": {step}}, body: o.AlertTest}
-	return ask[AlertTestStatus](ctx, i, r)
+	return ask[api.AlertTestStatus](ctx, i, r)
 }
 
 // checkInstances returns the instances that would send the real alert. It fails unless all of them allow the test.
@@ -110,7 +111,7 @@ func (o *AlertTestOptions) checkInstances(ctx context.Context, sources []source)
 func (o *AlertTestOptions) isRefutable() bool { return alert.Defaults()[o.Alert].Refuted != "" }
 
 // follow prints the labels of the test on one instance, and waits until it has got as far as evenkeel can see.
-func (o *AlertTestOptions) follow(ctx context.Context, i *instance, deadline time.Time) (*AlertTestStatus, error) {
+func (o *AlertTestOptions) follow(ctx context.Context, i *instance, deadline time.Time) (*api.AlertTestStatus, error) {
 	hasLabels := false
 	for {
 		status, err := o.ask(ctx, i, "status")
@@ -123,11 +124,11 @@ func (o *AlertTestOptions) follow(ctx context.Context, i *instance, deadline tim
 			labels.FromMap(status.Labels).Range(func(l labels.Label) { fmt.Fprintf(o.Out, "  %s=%q\n", l.Name, l.Value) })
 			fmt.Fprintln(o.Out, "waiting until it is scraped, or accepted by each Alertmanager")
 		}
-		missing := status.missing()
+		missing := missingDelivery(status)
 		if missing != nil && status.IsRunning && time.Now().Before(deadline) && timeouts.Sleep(ctx, time.Second) {
 			continue
 		}
-		status.write(o.Out)
+		writeTestStatus(status, o.Out)
 		switch {
 		case missing == nil:
 			return status, nil
@@ -139,8 +140,8 @@ func (o *AlertTestOptions) follow(ctx context.Context, i *instance, deadline tim
 	}
 }
 
-// missing returns what has not happened yet. A scrape does not count for an instance that sends its alerts itself.
-func (s *AlertTestStatus) missing() error {
+// missingDelivery returns what has not happened yet. A scrape does not count for an instance that sends its alerts itself.
+func missingDelivery(s *api.AlertTestStatus) error {
 	var errs []error
 	for _, d := range s.Deliveries {
 		if !d.IsAccepted {
@@ -157,7 +158,7 @@ func (s *AlertTestStatus) missing() error {
 	}
 }
 
-func (s *AlertTestStatus) write(out io.Writer) {
+func writeTestStatus(s *api.AlertTestStatus, out io.Writer) {
 	if s.Scraper != "" {
 		fmt.Fprintln(out, "scraped by", s.Scraper)
 	}
@@ -169,12 +170,12 @@ func (s *AlertTestStatus) write(out io.Writer) {
 }
 
 // writeLimits says what evenkeel cannot know about the tests that have left it.
-func (o *AlertTestOptions) writeLimits(statuses []*AlertTestStatus) {
+func (o *AlertTestOptions) writeLimits(statuses []*api.AlertTestStatus) {
 	if len(statuses) == 0 {
 		return
 	}
 	fmt.Fprintln(o.Out, "\nevenkeel cannot see any further. Check that the notification arrives. It resolves five minutes after the test ends.")
-	if !slices.ContainsFunc(statuses, func(s *AlertTestStatus) bool { return len(s.Deliveries) == 0 }) {
+	if !slices.ContainsFunc(statuses, func(s *api.AlertTestStatus) bool { return len(s.Deliveries) == 0 }) {
 		fmt.Fprintln(o.Out, "If it does not arrive, check the routes, silences and log of Alertmanager.")
 		return
 	}

@@ -20,7 +20,7 @@ func Latest(ctx context.Context, w *Watcher) (*cluster.Snapshot, error) {
 // Await returns a snapshot whose poll began no earlier than a time. It starts no poll, and fails if the polls are stuck.
 func Await(ctx context.Context, w *Watcher, notBefore time.Time) (*cluster.Snapshot, error) {
 	errStuck := fmt.Errorf("cluster %s: evenkeel's polls are stuck: check its log", w.Config.Name)
-	ctx, cancel := context.WithTimeoutCause(ctx, max(time.Until(notBefore), 0)+MaxAge(w.Config.Poll), errStuck)
+	ctx, cancel := context.WithTimeoutCause(ctx, max(time.Until(notBefore), 0)+w.Config.Poll.MaxAge(), errStuck)
 	defer cancel()
 	for {
 		published := *w.published.Load()

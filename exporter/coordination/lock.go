@@ -1,0 +1,125 @@
+// Package coordination chooses the lock and the store that instances and commands share: ZooKeeper, or a Kafka group.
+package coordination
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/sharedstate"
+	"github.com/evenkeel/evenkeel/internal/util/hostproc"
+	"github.com/evenkeel/evenkeel/internal/zookeeper"
+)
+
+// Lock coordinates the instances that watch a cluster. The caller must close it.
+type Lock interface {
+	rebalance.Locker
+	Close()
+}
+
+// StateFile is where an instance keeps the state of elections, or its copy of the one in ZooKeeper.
+type StateFile struct {
+	// State is the last state that this instance knew.
+	State sharedstate.State
+	// Save may be nil.
+	Save func(sharedstate.State) error
+	// Persistent reports whether the state outlives a restart. It may be nil.
+	Persistent func() bool
+	// ID identifies the file in the Kafka group.
+	ID            string
+	WasOnlyMember bool
+}
+
+func (f StateFile) isPersistent() bool { return f.Persistent != nil && f.Persistent() }
+
+// NewStore returns a store that only uses the file.
+func (f StateFile) NewStore() *sharedstate.Store {
+	store := sharedstate.NewLocalStore(f.State, f.Save)
+	store.Persistent = f.isPersistent
+	return store
+}
+
+// UseLock sets the options that depend on how instances coordinate: through ZooKeeper, or through
+// a group if there is none. It returns nil if path is empty. The group only gets the file's state if sharesFile is true.
+func UseLock(opts *rebalance.Options, reader *poll.Reader, path string, file StateFile, sharesFile bool) Lock {
+	opts.Elect = reader.Elect
+	opts.Reorder = reader.ReorderReplicas
+	if path == "" {
+		opts.Store = file.NewStore()
+		return nil
+	}
+	if lock := reader.ZooKeeperLock(path, hostproc.ProcessName()); lock != nil {
+		opts.Lock = zooKeeperLock{lock, reader}
+		opts.Store = sharedstate.NewZooKeeperStore(zooKeeperLock{lock, reader}, file.State, file.Save)
+		opts.CheckAccess = func(ctx context.Context, s *cluster.Snapshot) error {
+			return lock.CheckAccess(ctx, reader.WritesElections(s))
+		}
+		return lock
+	}
+	if !sharesFile {
+		file = StateFile{}
+	}
+	store := &sharedstate.Store{Save: file.Save}
+	group := kafka.GroupLockOptions{
+		Group:      strings.Trim(path, "/"),
+		Holder:     hostproc.ProcessName(),
+		Leads:      opts.Policy.Mode == config.ModeAuto,
+		Keeps:      sharesFile,
+		IsOptional: sharesFile && opts.Policy.Mode != config.ModeAuto,
+		Version:    -1,
+		Merge:      sharedstate.Merge,
+		Persistent: file.isPersistent,
+		Save:       func(data []byte, version int32) { _ = store.Keep(data, version) }, // the state file logs errors
+	}
+	group.WasOnlyMember = file.WasOnlyMember
+	group.Instance = file.ID
+	if file.State.Revision > 0 {
+		group.State = file.State.Marshal()
+		group.Version = file.State.Revision
+	}
+	lock := reader.GroupLock(group)
+	store.Data = lock
+	store.Persistent = lock.Persistent
+	store.Peers = lock.Peers
+	opts.Lock = lock
+	opts.LockOutage = func(s *cluster.Snapshot) error { return kafka.GroupOutage(lock, s) }
+	opts.WasOnlyMember = func() bool { return lock.WasOnlyMember() }
+	opts.Store = store
+	opts.CheckAccess = func(ctx context.Context, _ *cluster.Snapshot) error { return lock.CheckAccess(ctx) }
+	return lock
+}
+
+// zooKeeperLock adds what to do to the errors that commands print.
+type zooKeeperLock struct {
+	*zookeeper.Lock
+	reader *poll.Reader
+}
+
+// Act implements rebalance.Locker.
+func (l zooKeeperLock) Act(ctx context.Context) (holder string, acting bool, err error) {
+	holder, acting, err = l.Lock.Act(ctx)
+	return holder, acting, explainLockError(err, l.reader.LastEnsemble())
+}
+
+// Load implements sharedstate.VersionedData.
+func (l zooKeeperLock) Load(ctx context.Context) (data []byte, version int32, err error) {
+	data, version, err = l.Lock.Load(ctx)
+	return data, version, explainLockError(err, l.reader.LastEnsemble())
+}
+
+// explainLockError only suggests doing without ZooKeeper if a poll has shown that Kafka no longer needs it.
+func explainLockError(err error, e *cluster.Ensemble) error {
+	switch {
+	case err == nil, zookeeper.IsUnauthorized(err):
+		return err
+	case e != nil && e.Retired():
+		return fmt.Errorf("%w: %w", sharedstate.ErrRetiredStore, err)
+	default:
+		return fmt.Errorf("the lock is in ZooKeeper: %w", err)
+	}
+}

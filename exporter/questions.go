@@ -1,0 +1,91 @@
+package exporter
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+	"net/http"
+
+	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/exporter/commands"
+	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/util/encodings"
+	"github.com/evenkeel/evenkeel/internal/util/hostproc"
+)
+
+// serveCheck answers the check command. Only a POST request makes the instance poll.
+func (e *Exporter) serveCheck(w http.ResponseWriter, r *http.Request) {
+	e.serveLatest(w, r, func(watcher *watch.Watcher, snapshot *cluster.Snapshot) any {
+		var runs []rebalance.Run
+		if watcher.Rebalancer != nil {
+			runs = watcher.Rebalancer.Journal.Runs()
+		}
+		a := commands.NewCheckAnswer(snapshot, runs)
+		a.Report.Instance = hostproc.ProcessName()
+		return a
+	})
+}
+
+// serveLag answers the lag command.
+func (e *Exporter) serveLag(w http.ResponseWriter, r *http.Request) {
+	q := commands.LagQuestion{Group: r.FormValue("group"), Owner: r.FormValue("owner")}
+	e.serveLatest(w, r, func(watcher *watch.Watcher, snapshot *cluster.Snapshot) any {
+		return q.Answer(watcher.Config, snapshot)
+	})
+}
+
+func (e *Exporter) serveLatest(w http.ResponseWriter, r *http.Request, answer func(*watch.Watcher, *cluster.Snapshot) any) {
+	watcher := watch.Find(e.currentWatchers(), r.FormValue("cluster"))
+	if watcher == nil {
+		http.Error(w, api.UnknownClusterError(r.FormValue("cluster")).Error(), http.StatusBadRequest)
+		return
+	}
+	snapshot, err := snapshotFor(r, watcher)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		return
+	}
+	data, err := encodings.Gzip(func(w io.Writer) error {
+		e.encoding.Lock()
+		defer e.encoding.Unlock()
+		return json.NewEncoder(w).Encode(answer(watcher, snapshot))
+	})
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	w.Header().Set("Content-Type", "application/json")
+	// An error means that the client has disconnected.
+	_ = encodings.ServeGzip(w, r, data)
+}
+
+// snapshotFor returns the last snapshot. For a POST request, it polls and reads all topic configs again.
+func snapshotFor(r *http.Request, watcher *watch.Watcher) (*cluster.Snapshot, error) {
+	if r.Method != http.MethodPost {
+		return watch.Latest(r.Context(), watcher)
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), watcher.Config.Poll.MaxAge())
+	defer cancel()
+	return watch.PollConfigs(ctx, watcher)
+}
+
+// serveHistory answers the history command.
+func (e *Exporter) serveHistory(w http.ResponseWriter, r *http.Request) {
+	query := r.URL.Query()
+	watcher := watch.Find(e.currentWatchers(), query.Get("cluster"))
+	if watcher == nil {
+		http.Error(w, api.UnknownClusterError(query.Get("cluster")).Error(), http.StatusBadRequest)
+		return
+	}
+	id := query.Get("id")
+	query.Del("cluster")
+	query.Del("id")
+	filter, err := api.ParseIncidentFilter(query)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	api.WriteJSON(w, commands.HistoryQuestion{ID: id, Filter: filter}.Answer(&watcher.Config, hostproc.ProcessName(), watcher.Incidents()))
+}
