@@ -107,6 +107,7 @@ func TestInvalidFlags(t *testing.T) {
 		{"--cluster.name", func(f *typed) { f.ClusterName = "a\nb" }},
 		{"--poll.interval", func(f *typed) { f.PollInterval = "0s" }},
 		{"--poll.interval", func(f *typed) { f.PollInterval = "-1s" }},
+		{"--poll.interval", func(f *typed) { f.PollInterval = "61s" }},
 		{"--poll.timeout", func(f *typed) { f.PollTimeout = "-1s" }},
 		{"--poll.timeout", func(f *typed) {
 			f.PollInterval = "5s"

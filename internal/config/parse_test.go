@@ -484,3 +484,29 @@ func TestWrongTopicObjectives(t *testing.T) {
 		}
 	}
 }
+
+// A safety setting must never be accepted without effect.
+func TestRefusedSettings(t *testing.T) {
+	for setting, path := range map[string]string{
+		"rebalance: {max_brokers_down: 1}": "clusters[0].rebalance.max_brokers_down: unknown key",
+		"rebalance: {persist_for: 1m}":     "clusters[0].rebalance.persist_for: unknown key",
+		"poll: {interval: 61s}":            "clusters[0].poll.interval: ",
+	} {
+		if _, err := Parse("f.yml", []byte(minimal("    "+setting+"\n"))); err == nil || !strings.Contains(err.Error(), path) {
+			t.Errorf("%s: got %v", setting, err)
+		}
+	}
+	parse(t, minimal("    poll: {interval: 1m}\n"))
+}
+
+func TestMaxLagWithoutUnit(t *testing.T) {
+	for text, warnings := range map[string]int{"10000": 1, `"10000"`: 1, "10000s": 0, "2h46m40s": 0} {
+		cfg, err := Parse("a.yml", []byte("clusters: [{name: a, kafka: {brokers: [a:1]}, groups: {objectives: [{max_lag: "+text+"}]}}]"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := cfg.Clusters[0].Groups.Objectives[0].MaxLag; got.Seconds() != 10000 || len(cfg.Warnings) != warnings {
+			t.Errorf("%s: got %s with the warnings %v", text, got, cfg.Warnings)
+		}
+	}
+}
