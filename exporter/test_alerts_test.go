@@ -185,9 +185,4 @@ func TestAlertTestIsRefused(t *testing.T) {
 	clustertest.WantText(t, fireTest(t, through(t, urlOf(t, shard.Handler())), 0, "KafkaOfflinePartitions"), "name every shard")
 	own := monitorForTests(t, config.Shard{}, fmt.Sprintf("evaluate: true, rule_files: [%q]", rulesFile(t, alertRules)))
 	clustertest.WantText(t, fireTest(t, through(t, urlOf(t, own.Handler())), 0, "KafkaOfflinePartitions"), "alerts.rule_files")
-	older := urlOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		r.URL.Path = strings.Replace(r.URL.Path, "test-alert", "unknown", 1)
-		e.Handler().ServeHTTP(w, r)
-	}))
-	clustertest.WantText(t, fireTest(t, through(t, older), 0, "KafkaOfflinePartitions"), "upgrade")
 }

@@ -454,7 +454,7 @@ func FuzzFlags(f *testing.F) {
 	})
 }
 
-// Earlier releases documented an empty state_file, which keeps the state in memory.
+// An empty state_file keeps the state in memory.
 func TestDefaultStateFile(t *testing.T) {
 	for text, want := range map[string]bool{
 		"":                              true,

@@ -8,8 +8,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 )
 
-// TestInputOfEarlierReleases has unusual files that 0.1.0 read as they are meant.
-func TestInputOfEarlierReleases(t *testing.T) {
+// TestUnusualInput has valid files that look like mistakes.
+func TestUnusualInput(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for name, text := range map[string]string{
 		"token":      "",
