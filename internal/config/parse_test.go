@@ -510,3 +510,18 @@ func TestMaxLagWithoutUnit(t *testing.T) {
 		}
 	}
 }
+
+func TestTuningNeedsBuiltInRules(t *testing.T) {
+	for key, setting := range map[string]string{
+		"alerts.overrides":         "alerts: {overrides: {KafkaBrokerDown: {for: 1m}}}",
+		"groups.objectives[1].for": "groups: {objectives: [{match: a, max_lag: 1m}, {max_lag: 1m, for: 0s}]}",
+		"topics.objectives[0].for": "topics: {objectives: [{match: a, max_silence: 1h, for: 1m}]}",
+	} {
+		text := minimal("    " + setting + "\n")
+		parse(t, text+"alerts: {evaluate: true, extra_rule_files: [config.go]}")
+		_, err := Parse("f.yml", []byte(text+"alerts: {evaluate: true, rule_files: [config.go]}"))
+		if err == nil || !strings.Contains(err.Error(), "clusters[0]."+key+": ") {
+			t.Errorf("%s: got %v", key, err)
+		}
+	}
+}

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-
-	"go.yaml.in/yaml/v3"
 )
 
 // ClusterAlerts changes the alerts of one cluster.
@@ -40,29 +38,17 @@ func mergeOverrides(global, own map[string]AlertOverride) map[string]AlertOverri
 	return all
 }
 
-// firstTuningKey returns the value for [Alerts.TuningKey], however invalid the rest of the clusters is.
-func firstTuningKey(root *yaml.Node) string {
-	type section struct{ Objectives []struct{ For any } }
-	var file struct {
-		Clusters []struct {
-			Alerts struct{ Overrides map[string]any }
-			Groups section
-			Topics section
-		}
+// tuningKey returns the first key that changes an alert for only this cluster, or for some of its groups or topics. It
+// returns "" if there is none.
+func (c *Cluster) tuningKey() string {
+	if len(c.Alerts.Overrides) > 0 {
+		return "alerts.overrides"
 	}
-	// The decoder goes on after a value of the wrong type.
-	_ = root.Decode(&file)
-	hasDelay := func(o struct{ For any }) bool { return o.For != nil }
-	for i, c := range file.Clusters {
-		if len(c.Alerts.Overrides) > 0 {
-			return fmt.Sprintf("clusters[%d].alerts.overrides", i)
-		}
-		if j := slices.IndexFunc(c.Groups.Objectives, hasDelay); j >= 0 {
-			return fmt.Sprintf("clusters[%d].groups.objectives[%d].for", i, j)
-		}
-		if j := slices.IndexFunc(c.Topics.Objectives, hasDelay); j >= 0 {
-			return fmt.Sprintf("clusters[%d].topics.objectives[%d].for", i, j)
-		}
+	if i := slices.IndexFunc(c.Groups.Objectives, func(o Objective) bool { return o.For != nil }); i >= 0 {
+		return fmt.Sprintf("groups.objectives[%d].for", i)
+	}
+	if i := slices.IndexFunc(c.Topics.Objectives, func(o TopicObjective) bool { return o.For != nil }); i >= 0 {
+		return fmt.Sprintf("topics.objectives[%d].for", i)
 	}
 	return ""
 }
