@@ -32,7 +32,11 @@ func loadWithFile(t *testing.T, file, words string) (*config.Config, func() (*co
 security.protocol=SASL_PLAINTEXT
 sasl.mechanism=SCRAM-SHA-256
 sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="p" password="q";`)
-	args := []string{"--config.file=e.yml"}
+	return parsed(t, setVariables(t, "--config.file=e.yml "+words)...).configuration()
+}
+
+// setVariables sets the variables in words such as A=b, and returns the flags.
+func setVariables(t *testing.T, words string) (args []string) {
 	for word := range strings.FieldsSeq(words) {
 		if strings.HasPrefix(word, "-") {
 			args = append(args, word)
@@ -41,7 +45,7 @@ sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule require
 		name, value, _ := strings.Cut(word, "=")
 		t.Setenv(name, value)
 	}
-	return parsed(t, args...).configuration()
+	return args
 }
 
 // TestFlagsWithFile compares a file and flags with the file that says the same.
@@ -194,9 +198,8 @@ func TestCommandsWithFlagsAndFile(t *testing.T) {
 		"config-check partial.yml --kafka.brokers=k1":      exitInvalid,
 		"config-check partial.yml --kafka.brokers=k1:9092": 0,
 		"rules --config.file=partial.yml --output=rules":   0,
-		// These passed in earlier releases, which ignored the flags.
-		"config-check one.yml --kafka.brokers=k1":      2,
-		"config-check two.yml --kafka.brokers=k1:9092": 2,
+		"config-check one.yml --kafka.brokers=k1":          exitInvalid,
+		"config-check two.yml --kafka.brokers=k1:9092":     exitInvalid,
 	} {
 		if got := Run(strings.Fields(args)); got != want {
 			t.Errorf("%s: exit status %d, want %d", args, got, want)

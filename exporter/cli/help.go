@@ -23,7 +23,7 @@ var examples = map[string][]string{
 	"exclude":      {"exclude 1 --for=4h", "exclude 1 --for=0s"},
 	"accept":       {"accept --cluster=prod"},
 	"test-alert":   {"test-alert KafkaOfflinePartitions", "test-alert KafkaConsumerGroupLagging --group=billing --for=10m"},
-	"config-check": {"config-check evenkeel.yml"},
+	"config-check": {"config-check evenkeel.yml", "config-check --kafka.brokers=kafka1:9092 --web.config.file=web.yml"},
 	"rules":        {"rules --output=/etc/prometheus/rules"},
 	"version":      {"version"},
 }

@@ -107,8 +107,8 @@ func (k *kafkaExporter) flag(name string) *clusterFlag {
 }
 
 // addServer adds the flags of the web server.
-func (k *kafkaExporter) addServer(serve *kingpin.CmdClause) {
-	flag := func(name string) *kingpin.FlagClause { return serve.Flag(name, kafkaExporterHelp).Hidden() }
+func (k *kafkaExporter) addServer(cmd *kingpin.CmdClause) {
+	flag := func(name string) *kingpin.FlagClause { return cmd.Flag(name, kafkaExporterHelp).Hidden() }
 	flag("web.telemetry-path").Default("/metrics").StringVar(&k.metricsPath)
 	boolVar(flag("server.tls.enabled"), &k.serverTLS)
 	boolVar(flag("server.tls.mutual-auth-enabled"), &k.clientCerts)
