@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/agnivade/levenshtein"
+
 	"github.com/evenkeel/evenkeel/alerts/alert"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
@@ -118,7 +120,7 @@ func Suggest(name string, known []string) string {
 	var similar []string
 	for _, other := range slices.Sorted(slices.Values(known)) {
 		lower := strings.ToLower(other)
-		if strings.Contains(lower, name) || isWithinEdits(name, lower, maxEdits) {
+		if strings.Contains(lower, name) || levenshtein.ComputeDistance(name, lower) <= maxEdits {
 			similar = append(similar, fmt.Sprintf("%.200q", other))
 		}
 	}
@@ -126,19 +128,4 @@ func Suggest(name string, known []string) string {
 		return ""
 	}
 	return "; did you mean " + strings.Join(similar[:min(len(similar), 3)], " or ") + "?"
-}
-
-// isWithinEdits reports whether at most n inserted, deleted or replaced bytes turn one text into another.
-func isWithinEdits(a, b string, n int) bool {
-	for a != "" && b != "" && a[0] == b[0] {
-		a = a[1:]
-		b = b[1:]
-	}
-	if a == "" || b == "" {
-		return len(a)+len(b) <= n
-	}
-	if n == 0 {
-		return false
-	}
-	return isWithinEdits(a[1:], b, n-1) || isWithinEdits(a, b[1:], n-1) || isWithinEdits(a[1:], b[1:], n-1)
 }
