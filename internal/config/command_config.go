@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+	"golang.org/x/text/encoding/charmap"
 )
 
 // This file translates the client.properties of Kafka's tools into keys below kafka.
@@ -143,12 +144,12 @@ func translateFile(k *Kafka) (*translation, error) {
 	if err := validFile("", k.CommandConfig); err != nil {
 		return nil, errors.Unwrap(err)
 	}
-	data, err := ReadFile(k.CommandConfig)
+	data, err := readEncoded(k.CommandConfig, charmap.ISO8859_1)
 	if err != nil {
 		return nil, err
 	}
 	t := &translation{kafka: k}
-	t.properties, err = parseProperties(data)
+	t.properties, err = parseProperties(string(data))
 	if err != nil {
 		return nil, err
 	}

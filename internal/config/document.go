@@ -11,6 +11,9 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // Limits of configuration files and rule files.
@@ -21,23 +24,27 @@ const (
 	maxKeys = 2000
 )
 
-// ReadFile reads a configuration file or a rule file, unless it is too large.
-func ReadFile(path string) ([]byte, error) {
-	data, err := readStart(path, maxFileSize+1)
+// ReadFile reads a file, unless it is too large. If it has a byte order mark, the result is UTF-8 without the mark.
+func ReadFile(path string) ([]byte, error) { return readEncoded(path, encoding.Nop) }
+
+// readEncoded is ReadFile for a format that has its own encoding.
+func readEncoded(path string, usual encoding.Encoding) ([]byte, error) {
+	data, err := readStart(path, usual, maxFileSize+1)
 	if len(data) > maxFileSize {
 		return nil, fmt.Errorf("%s is larger than the limit of %d MiB", path, maxFileSize>>20)
 	}
 	return data, err
 }
 
-// readStart reads at most n bytes of a file.
-func readStart(path string, n int64) ([]byte, error) {
+// readStart returns at most n bytes of a file's text. A byte order mark takes precedence over the usual encoding.
+func readStart(path string, usual encoding.Encoding, n int64) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	return io.ReadAll(io.LimitReader(f, n))
+	text := transform.NewReader(f, unicode.BOMOverride(usual.NewDecoder()))
+	return io.ReadAll(io.LimitReader(text, n))
 }
 
 // foreignText is text that editors, web pages and chats add, and that errors of the YAML library do not name.

@@ -12,14 +12,17 @@ import (
 func TestReadSecret(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "secret")
 	for content, want := range map[string]string{
-		"hunter2":          "hunter2",
-		"hunter2\n":        "hunter2",
-		"hunter2\r\n":      "hunter2",
-		"hunter2\n \r\n\n": "hunter2",
-		"\ufeffhunter2\n":  "hunter2",
-		"hunter2 \t\n":     "hunter2 \t",
-		"two\nlines\n":     "two\nlines",
-		"hunter\u00e4\n":   "hunter\u00e4",
+		"hunter2":                           "hunter2",
+		"hunter2\n":                         "hunter2",
+		"hunter2\r\n":                       "hunter2",
+		"hunter2\n \r\n\n":                  "hunter2",
+		"\ufeffhunter2\n":                   "hunter2",
+		"\xff\xfeh\x00\xe4\x00\r\x00\n\x00": "hä",
+		"\xfe\xff\x00h\x00\xe4":             "hä",
+		"h\xe4":                             "h\xe4",
+		"hunter2 \t\n":                      "hunter2 \t",
+		"two\nlines\n":                      "two\nlines",
+		"hunter\u00e4\n":                    "hunter\u00e4",
 	} {
 		// Each content replaces the previous one.
 		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {

@@ -231,8 +231,7 @@ func (t TLS) validateForHTTP() error {
 	if err := t.validate(); err != nil {
 		return err
 	}
-	settings := t.ClientConfig()
-	if _, err := promconfig.NewTLSConfig(&settings); err != nil {
+	if _, err := NewHTTPClient(promconfig.HTTPClientConfig{TLSConfig: t.ClientConfig()}, "alertmanager"); err != nil {
 		return errorAt("", "an Alertmanager needs files in PEM format, with the key in key_file: %w", err)
 	}
 	return nil

@@ -75,8 +75,6 @@ func parse(data []byte, password string) (*Store, error) {
 		return parseJKS(data, password)
 	case bytes.HasPrefix(data, []byte{0xce, 0xce, 0xce, 0xce}):
 		return nil, errors.New("it is in JCEKS format; convert it with keytool -importkeystore -deststoretype PKCS12")
-	case bytes.HasPrefix(data, []byte{0xff, 0xfe}), bytes.HasPrefix(data, []byte{0xfe, 0xff}):
-		return nil, errors.New("it is text in UTF-16; save it as UTF-8")
 	case bytes.Contains(data, []byte("-----BEGIN ")):
 		return parsePEM(data), nil
 	case data[0] != asn1Sequence:

@@ -81,3 +81,17 @@ func TestKrb5ConfSpellings(t *testing.T) {
 		}
 	}
 }
+
+func TestKrb5ConfInUTF16(t *testing.T) {
+	data := []byte{0xff, 0xfe}
+	for _, c := range []byte("[libdefaults]\r\ndefault_realm = EXAMPLE.ORG\r\n") {
+		data = append(data, c, 0)
+	}
+	path := filepath.Join(t.TempDir(), "krb5.conf")
+	if err := os.WriteFile(path, data, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if settings, err := loadKrb5Conf(path); err != nil || settings.LibDefaults.DefaultRealm != "EXAMPLE.ORG" {
+		t.Errorf("got %+v, %v", settings, err)
+	}
+}
