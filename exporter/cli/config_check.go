@@ -67,13 +67,18 @@ func (o *options) checkListenAddresses() error {
 	}
 	addresses := *o.web.WebListenAddresses
 	for i, address := range addresses {
-		if usesToolkit && strings.HasPrefix(address, "vsock://") {
-			continue
-		}
+		hostPort, isVsock := strings.CutPrefix(address, "vsock://")
 		// An empty address means any port.
-		_, service, err := net.SplitHostPort(cmp.Or(address, ":0"))
+		_, service, err := net.SplitHostPort(cmp.Or(hostPort, ":0"))
 		if err != nil {
 			return fmt.Errorf("%w; write it as in :9308 or 127.0.0.1:9308", err)
+		}
+		if isVsock && !usesToolkit {
+			return errors.New("vsock cannot be combined with --server.tls.enabled")
+		}
+		// The ports of vsock are not limited to those of TCP.
+		if isVsock {
+			continue
 		}
 		port, err := net.LookupPort("tcp", service)
 		if err != nil {

@@ -47,6 +47,7 @@ func TestConfigCheckAgreesWithServer(t *testing.T) {
 		one + "--web.config.file=damaged":                   exitInvalid,
 		one + "--web.listen-address=9308":                   exitInvalid,
 		one + "--web.listen-address=:99999":                 exitInvalid,
+		one + "--web.listen-address=vsock://2":              exitInvalid,
 		one + "--server.tls.enabled":                        exitInvalid,
 		one + "EVENKEEL_SHARD=x":                            exitInvalid,
 		one + "EVENKEEL_WEB_CONFIG_FILE=missing":            exitInvalid,
