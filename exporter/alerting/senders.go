@@ -1,9 +1,7 @@
 package alerting
 
 import (
-	"context"
 	"net/http"
-	"strings"
 
 	promconfig "github.com/prometheus/common/config"
 
@@ -31,22 +29,9 @@ func newClient(am config.Alertmanager) (*http.Client, error) {
 		c.TLSConfig = am.TLS.ClientConfig()
 	}
 	if auth := am.BasicAuth; auth.Username != "" {
-		if auth.PasswordFile != "" {
-			auth.PasswordRef = auth.PasswordFile
-			auth.PasswordFile = ""
-		}
 		c.BasicAuth = &auth
 	}
-	return promconfig.NewClientFromConfig(c, "alertmanager", promconfig.WithUserAgent("evenkeel"), promconfig.WithSecretManager(secretFiles{}))
-}
-
-// secretFiles reads the password of an Alertmanager like all others.
-type secretFiles struct{}
-
-// Fetch implements promconfig.SecretManager.
-func (secretFiles) Fetch(_ context.Context, file string) (string, error) {
-	password, err := config.ReadSecret("", file)
-	return strings.TrimSpace(password), err
+	return config.NewHTTPClient(c, "alertmanager", promconfig.WithUserAgent("evenkeel"))
 }
 
 // redactPassword returns a function that removes the password from a text.

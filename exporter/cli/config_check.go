@@ -32,6 +32,9 @@ func (o *options) runConfigCheck() int {
 	if err == nil {
 		_, err = o.prepareServer(cfg, slog.Default())
 	}
+	if err == nil {
+		err = checkStateFile(cfg.StateFile)
+	}
 	if err != nil {
 		return fail(exitInvalid, err)
 	}
@@ -117,16 +120,6 @@ func checkStart(cfg *config.Config) error {
 			return fmt.Errorf("cluster %s: Kerberos: %w", c.Name, err)
 		}
 	}
-	if cfg.StateFile != "" {
-		const writable = 2
-		if err := syscall.Access(filepath.Dir(cfg.StateFile), writable); err != nil {
-			slog.Warn("This user cannot write the directory of state_file: the user of evenkeel must", "path", cfg.StateFile, "err", err)
-		}
-		// The file may belong to the user of the service.
-		if _, err := state.Read(cfg.StateFile, quiet); err != nil && !errors.Is(err, fs.ErrPermission) {
-			return err
-		}
-	}
 	_, tableErr := alerts.Table(cfg.Alerts.Overrides)
 	_, planErr := alerting.NewPlan(cfg)
 	return cmp.Or(tableErr, planErr)
@@ -136,6 +129,23 @@ func checkStart(cfg *config.Config) error {
 func checkKerberos(account config.SASL) (err error) {
 	if account.Mechanism == config.GSSAPI {
 		_, err = security.KerberosClient(account)
+	}
+	return err
+}
+
+// checkStateFile reads the state file, as the server does when it opens it.
+func checkStateFile(path string) error {
+	if path == "" {
+		return nil
+	}
+	const writable = 2
+	if err := syscall.Access(filepath.Dir(path), writable); err != nil {
+		slog.Warn("This user cannot write the directory of state_file: the user of evenkeel must", "path", path, "err", err)
+	}
+	_, err := state.Read(path, slog.New(slog.DiscardHandler))
+	// The file may belong to the user of the service.
+	if errors.Is(err, fs.ErrPermission) {
+		return nil
 	}
 	return err
 }

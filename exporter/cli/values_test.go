@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -103,7 +104,7 @@ func TestCheckStart(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := checkStart(cfg); err == nil || !strings.Contains(err.Error(), says) {
+		if err := errors.Join(checkStart(cfg), checkStateFile(cfg.StateFile)); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("got error %v, want one with %s", err, says)
 		}
 	}

@@ -162,12 +162,12 @@ func (s *secretsTest) kerberos(t *testing.T) {
 		fmt.Sprintf("{mechanism: GSSAPI, username: evenkeel, password: %s, %s}}", yamlQuote(s.create("Kerberos password")), kerberos),
 		"",
 	)
-	s.cluster(
-		"kerberos-keytab",
-		address,
-		fmt.Sprintf("{mechanism: GSSAPI, username: evenkeel, %s, keytab_file: %q}}", kerberos, tempFile(t, "\x05\x02"+s.create("keytab"))),
-		"",
-	)
+	secret := s.create("keytab")
+	const damaged = "clusters: [{name: a, kafka: {brokers: [%q], sasl: {mechanism: GSSAPI, username: evenkeel, %s, keytab_file: %q}}}}]"
+	file := tempFile(t, fmt.Sprintf(damaged, address, kerberos, tempFile(t, "\x05\x02"+secret)))
+	if status, _, errs := run(t, "--config.file="+file); status != 2 || !strings.Contains(errs, "Kerberos") || strings.Contains(errs, secret) {
+		t.Errorf("with a damaged keytab: status %d, %s", status, errs)
+	}
 }
 
 func (s *secretsTest) tokens(t *testing.T) {
