@@ -295,19 +295,18 @@ groups:
             unless on (cluster, kafka_cluster_id) count_over_time(
               (count by (cluster, kafka_cluster_id) (group by (cluster, kafka_cluster_id, kafka_cluster) (evenkeel_cluster_known)) > 1)[1d:1m]
             ) > 15
+            # An instance that never reached the cluster does not count beside one that did.
+            or last_over_time(evenkeel_cluster_known[1d]) == 0 and on (kafka_cluster, cluster) last_over_time(evenkeel_cluster_known[1d]) == 1
           )
         ) unless on (kafka_cluster, cluster) time() - evenkeel_poll_timestamp_seconds <= 120
         # Polls keep failing, or a shard is gone.
         or min by (kafka_cluster, cluster) (increase(evenkeel_poll_failures_total[10m])) > 4
         or count by (kafka_cluster, cluster) (count by (kafka_cluster, cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster, cluster) (evenkeel_shards)
       )
-      # All working replicas of a cluster or shard are too old.
-      or group without (instance, pod) (evenkeel_poll_timestamp_seconds unless kafka_alerts) unless on (kafka_cluster, cluster) (
-        kafka_alerts and time() - evenkeel_poll_timestamp_seconds <= 120
-        unless on (kafka_cluster, cluster) (
-          evenkeel_shard_info unless on (kafka_cluster, cluster, shard) kafka_cluster_health
-          or count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1))
       # Alerts were not stored.
+      or label_replace(group without (instance, pod) (
+        time() - evenkeel_poll_timestamp_seconds <= 120 unless kafka_alerts
+      ), "dropped", "kafka_alerts", "", "")
       or label_replace(group without (instance, pod) (
         kafka_alerts > 0 unless on (instance, kafka_cluster, cluster)
         count by (instance, kafka_cluster, cluster) (kafka_alert_firing) >= sum by (instance, kafka_cluster, cluster) (kafka_alerts)
@@ -325,6 +324,6 @@ groups:
       component: evenkeel
       severity: critical
     annotations:
-      description: '{{ with $labels.dropped }}Alerts are firing, but a series limit or an allow-list drops {{ . }}.{{ else }}Prometheus has no current metrics from evenkeel or one of its shards, or evenkeel is too old for these rules. Other alerts cannot fire.{{ end }}'
+      description: '{{ with $labels.dropped }}A series limit or an allow-list drops {{ . }}.{{ else }}Prometheus has no current metrics from evenkeel or one of its shards.{{ end }} Other alerts cannot fire.'
       runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelAbsent.md
-      summary: '{{ if $labels.kafka_cluster }}Cluster {{ $labels.kafka_cluster }} is{{ else }}Kafka clusters are{{ end }} not being monitored'
+      summary: '{{ if $labels.kafka_cluster }}Cluster {{ $labels.kafka_cluster }} is{{ else }}Kafka clusters are{{ end }} not being monitored{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, last_over_time(evenkeel_cluster_known{kafka_cluster_id=%q}[1d]))` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}'
