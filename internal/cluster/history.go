@@ -210,6 +210,6 @@ type Loss struct {
 // as a truncation. Followers fetch the high watermark from a new leader twice a second.
 const TruncationDelay = 3 * time.Second
 
-// MaxSavedAge limits the age of saved problems. After a longer time without polls, a problem may
+// MaxSavedAge limits the age of saved problems, unless their alerts were firing. After a longer time without polls, a problem may
 // have been resolved and started again.
 const MaxSavedAge = 15 * time.Minute
