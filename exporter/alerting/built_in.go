@@ -20,6 +20,9 @@ func builtInRules(cfg config.Alerts) (clusterRules, processRules []*ruler.Rule, 
 	if err != nil || len(cfg.RuleFiles) > 0 {
 		return nil, nil, err
 	}
+	if err := alerts.CheckOverrides(cfg, alert.Names()); err != nil {
+		return nil, nil, err
+	}
 	for _, name := range alert.Names() {
 		a := table[name]
 		// evenkeel cannot detect its own absence.

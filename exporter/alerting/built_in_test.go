@@ -29,3 +29,10 @@ func TestAlertsOfLastReleaseAreRestored(t *testing.T) {
 		}
 	}
 }
+
+// evenkeel rules cannot know the alerts in extra_rule_files, and must accept the same overrides as the server.
+func TestOverrideOfOtherAlertIsRefused(t *testing.T) {
+	if _, _, err := builtInRules(config.Alerts{Overrides: map[string]config.AlertOverride{"Backlog": {}}}); err == nil {
+		t.Error("the override was accepted")
+	}
+}

@@ -16,6 +16,7 @@ func (m *Manager) newSenders(plan *Plan) (senders []*notify.Sender) {
 	for _, opts := range plan.alertmanagers {
 		opts.Alerts = m.notifications
 		opts.GeneratorURL = plan.environment.ExternalURL.String()
+		opts.IsPersistent = m.state.Persistent
 		opts.Logger = m.log
 		senders = append(senders, notify.New(opts))
 	}

@@ -1,0 +1,141 @@
+package alerting
+
+import (
+	"fmt"
+	"log/slog"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/evenkeel/evenkeel/collectors"
+	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+)
+
+// outage is a manager whose cluster a has a broker that is down.
+type outage struct {
+	*testing.T
+	*Manager
+	trackedSince time.Time
+}
+
+func runOutage(t *testing.T, test func(*outage)) {
+	synctest.Test(t, func(t *testing.T) {
+		file, err := state.Open("", slog.New(slog.DiscardHandler))
+		if err != nil {
+			t.Fatal(err)
+		}
+		o := &outage{T: t, Manager: &Manager{state: file}, trackedSince: time.Now()}
+		o.restart("a", "")
+		test(o)
+	})
+}
+
+func (o *outage) restart(name, overrides string) {
+	o.Manager = NewManager(o.state, prometheus.NewRegistry(), func() error { return nil }, slog.New(slog.DiscardHandler))
+	o.reload(name, overrides)
+}
+
+func (o *outage) reload(name, overrides string) {
+	const format = "{clusters: [{name: %s, kafka: {brokers: ['127.0.0.1:1']}}], alerts: {evaluate: true, overrides: {%s}}}"
+	cfg, err := config.Parse("test.yml", fmt.Appendf(nil, format, name, overrides))
+	if err != nil {
+		o.Fatal(err)
+	}
+	plan, err := NewPlan(cfg)
+	if err != nil {
+		o.Fatal(err)
+	}
+	if err := o.Apply(plan); err != nil {
+		o.Fatal(err)
+	}
+}
+
+func brokerDown(isDue bool) collectors.Alert {
+	return collectors.Alert{AlertState: cluster.AlertState{Name: "KafkaBrokerDown", Start: time.Now()}, IsDue: isDue}
+}
+
+// poll polls once a minute.
+func (o *outage) poll(minutes int, decided ...collectors.Alert) {
+	for range minutes {
+		time.Sleep(time.Minute)
+		o.Observe(&cluster.Snapshot{Cluster: "a", Finished: time.Now(), TrackedSince: o.trackedSince}, collectors.Encoded{Alerts: decided})
+		o.Wait()
+	}
+}
+
+func (o *outage) wantSent(want ...string) {
+	o.Helper()
+	var got []string
+	for _, a := range o.notifications() {
+		got = append(got, fmt.Sprint(a.State, " ", a.Labels.Get("severity")))
+	}
+	if !slices.Equal(got, want) {
+		o.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestOrphansResolve(t *testing.T) {
+	for name, change := range map[string]func(*outage){
+		"cluster removed":             func(o *outage) { o.reload("b", "") },
+		"cluster removed during stop": func(o *outage) { o.restart("b", "") },
+		"alert disabled":              func(o *outage) { o.reload("a", "KafkaBrokerDown: {enabled: false}") },
+		"severity changed":            func(o *outage) { o.restart("a", "KafkaBrokerDown: {severity: critical}") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			runOutage(t, func(o *outage) {
+				o.poll(1, brokerDown(true))
+				o.restart("a", "")
+				o.wantSent("firing warning")
+				change(o)
+				o.wantSent("resolved warning")
+				o.reload("b", "")
+				o.wantSent("resolved warning")
+				time.Sleep(time.Hour)
+				o.wantSent()
+			})
+		})
+	}
+}
+
+func TestOrphanGivesWayToItsAlert(t *testing.T) {
+	runOutage(t, func(o *outage) {
+		o.poll(1, brokerDown(true))
+		o.reload("b", "")
+		o.reload("a", "")
+		o.poll(1, brokerDown(true))
+		o.wantSent("firing warning")
+	})
+}
+
+func TestAlertOutlastsRestartedDelay(t *testing.T) {
+	for hasLostTrack, want := range map[bool]string{true: "firing warning", false: "resolved warning"} {
+		runOutage(t, func(o *outage) {
+			o.poll(1, brokerDown(true))
+			time.Sleep(time.Minute)
+			if hasLostTrack {
+				o.trackedSince = time.Now()
+			}
+			o.poll(9, brokerDown(false))
+			o.wantSent(want)
+		})
+	}
+}
+
+// Without the state file, evenkeel does not know whether it has sent the alert of a problem that it finds at its start.
+func TestForgottenAlertResolves(t *testing.T) {
+	runOutage(t, func(o *outage) {
+		o.poll(3, brokerDown(false))
+		o.wantSent()
+		o.poll(1)
+		o.wantSent("resolved warning")
+		o.poll(30)
+		o.poll(3, brokerDown(false))
+		o.poll(1)
+		o.wantSent()
+	})
+}
