@@ -34,6 +34,7 @@ COPY --from=build /src/LICENSE /usr/share/doc/evenkeel/LICENSE
 COPY --from=build --chown=65532:65532 /out/state /var/lib/evenkeel
 # Kubernetes' runAsNonRoot needs a numeric user. The root file system may be read-only.
 USER 65532:65532
+VOLUME /var/lib/evenkeel
 EXPOSE 9308
 # No HEALTHCHECK, because the image has no HTTP client. `evenkeel check` reports Kafka's health,
 # which is no reason to restart evenkeel.

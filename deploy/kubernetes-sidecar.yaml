@@ -13,7 +13,6 @@ spec:
             - --cluster.name=prod
             # The second address keeps a new sidecar working if its own broker does not start.
             - --kafka.brokers=localhost:9092,kafka:9092 # change: the port, and the Service of all brokers
-            - --no-metrics.per-partition
           env:
             # Without ZooKeeper, the sidecars share pauses and maintenance through the Kafka group "evenkeel".
             - {name: EVENKEEL_STATE_SHARE, value: "true"}

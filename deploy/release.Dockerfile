@@ -24,6 +24,7 @@ COPY --from=state --chown=65532:65532 /state /var/lib/evenkeel
 # A number, so that Kubernetes can tell that it is not root. Nothing is written outside of
 # /var/lib/evenkeel, where the state file is by default: the root may be read-only.
 USER 65532:65532
+VOLUME /var/lib/evenkeel
 EXPOSE 9308
 # No HEALTHCHECK: there is no shell and no client in here that could ask /-/healthy, and
 # `evenkeel check` tells of Kafka's health, for which nobody should restart evenkeel.

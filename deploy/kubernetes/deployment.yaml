@@ -6,10 +6,8 @@ metadata:
 spec:
   replicas: 1
   revisionHistoryLimit: 3
-  strategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}
-  # The old pod keeps running until the new one has polled Kafka and taken over a pause of elections.
-  # This leaves time for two failed polls.
-  minReadySeconds: 60
+  # Two pods cannot use the same state file.
+  strategy: {type: Recreate}
   selector:
     matchLabels: {app.kubernetes.io/name: evenkeel}
   template:
@@ -20,6 +18,8 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
+        # Remove this on OpenShift, which chooses the group itself.
+        fsGroup: 65532
         runAsNonRoot: true
         seccompProfile: {type: RuntimeDefault}
       containers:
@@ -27,7 +27,9 @@ spec:
           image: ghcr.io/evenkeel/evenkeel
           env:
             - {name: EVENKEEL_CONFIG, value: /etc/evenkeel/config/evenkeel.yml}
-            - {name: EVENKEEL_STATE_EPHEMERAL_DIR, value: /var/lib/evenkeel}
+            - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+            # Links use the Service, unless evenkeel.yml sets web.external_url.
+            - {name: EVENKEEL_WEB_EXTERNAL_URL, value: "http://evenkeel.$(POD_NAMESPACE).svc:9308"}
           ports:
             - {name: http, containerPort: 9308, protocol: TCP}
           livenessProbe:
@@ -58,6 +60,5 @@ spec:
           configMap: {name: evenkeel}
         - name: kafka
           secret: {secretName: evenkeel-kafka, optional: true}
-        # The state is lost with the pod. The overlay ../kubernetes-persistent keeps it.
         - name: state
-          emptyDir: {sizeLimit: 1Gi}
+          persistentVolumeClaim: {claimName: evenkeel-state}

@@ -1,5 +1,4 @@
-# evenkeel for one namespace, without Helm: kubectl apply -k deploy/kubernetes-persistent
-# That overlay adds a volume to this base.
+# evenkeel for one namespace, without Helm: kubectl apply -k deploy/kubernetes
 # Change evenkeel.yml and, under images, newName first. With the Prometheus operator add monitoring/, too:
 # kubectl apply -k deploy/kubernetes/monitoring
 apiVersion: kustomize.config.k8s.io/v1beta1
@@ -9,6 +8,7 @@ labels:
   - pairs: {app.kubernetes.io/part-of: evenkeel}
 resources:
   - serviceaccount.yaml
+  - persistentvolumeclaim.yaml
   - deployment.yaml
   - service.yaml
   - networkpolicy.yaml

@@ -1,9 +1,15 @@
 package test
 
 import (
+	"encoding/json"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+
+	apps "k8s.io/api/apps/v1"
+	core "k8s.io/api/core/v1"
+	policy "k8s.io/api/policy/v1"
 )
 
 const setImage = "--set=image.repository=registry.example.org/evenkeel"
@@ -20,6 +26,7 @@ func TestAPIServer(t *testing.T) {
 			h := helmBinary(filepath.Join(*tools, version, "bin/helm"))
 			t.Run("README", h.testReadme)
 			t.Run("persistence", h.testPersistence)
+			t.Run("no StorageClass", h.testNoStorageClass)
 			t.Run("rules", h.testRules)
 			for _, file := range glob(t, "testdata/releases/*/values/*.yaml") {
 				t.Run(file, func(t *testing.T) { h.testUpgrade(t, file) })
@@ -27,18 +34,26 @@ func TestAPIServer(t *testing.T) {
 		})
 	}
 	t.Run("sidecar", testSidecar)
-	for _, file := range glob(t, "testdata/releases/*/kubernetes.yaml") {
-		t.Run(file, func(t *testing.T) {
-			run(t, "kubectl", "apply", "--filename="+file)
-			for _, directory := range []string{"../kubernetes", "../kubernetes/monitoring", "../kubernetes-persistent"} {
-				run(t, "kubectl", "apply", "--kustomize="+directory)
-			}
-			waitForPods(t, "evenkeel-state")
-			checkEachAlertOnce(t, installedAlerts(t))
-			run(t, "kubectl", "delete", "--kustomize=../kubernetes-persistent")
-			run(t, "kubectl", "delete", "--kustomize=../kubernetes/monitoring")
-		})
+	for _, file := range glob(t, "testdata/releases/*/kubernetes*.yaml") {
+		for _, mode := range []string{"--server-side=false", "--server-side=true"} {
+			t.Run(file+mode, func(t *testing.T) { testManifests(t, file, mode) })
+		}
 	}
+}
+
+// testManifests upgrades released manifests, and rolls them back. Both directories must use the same claim.
+func testManifests(t *testing.T, file, mode string) {
+	run(t, "kubectl", "apply", mode, "--filename="+file)
+	before := identities(t, "pvc,deployments")
+	for _, directory := range []string{"../kubernetes", "../kubernetes/monitoring", "../kubernetes-persistent"} {
+		run(t, "kubectl", "apply", mode, "--kustomize="+directory)
+		waitForPods(t, "evenkeel-state")
+	}
+	checkEachAlertOnce(t, installedAlerts(t))
+	run(t, "kubectl", "apply", mode, "--filename="+file)
+	checkKept(t, before, identities(t, "pvc,deployments"))
+	run(t, "kubectl", "delete", "--kustomize=../kubernetes")
+	run(t, "kubectl", "delete", "--kustomize=../kubernetes/monitoring")
 }
 
 // testSidecar checks that the broker starts first, and that no probe of evenkeel can make its pod unready.
@@ -83,27 +98,32 @@ func (h helmBinary) testReadme(t *testing.T) {
 	waitForPods(t, "evenkeel-state")
 }
 
+// testUpgrade upgrades in both ways, and rolls back after each.
 func (h helmBinary) testUpgrade(t *testing.T, file string) {
 	h.installReleased(t, file)
-	before := identities(t, "pvc,deployments")
+	claims := identities(t, "pvc")
 	hadRules := len(installedAlerts(t)) > 0
 	for _, flag := range []string{"--reuse-values", "--values=" + file} {
 		h.upgrade(t, flag)
+		checkInstalledSelectors(t)
 		if hadRules {
 			checkEachAlertOnce(t, installedAlerts(t))
 		}
-	}
-	if after := identities(t, "pvc,deployments"); after != before {
-		t.Errorf("got %s, had %s", after, before)
+		// Reused values include the old default of persistence.enabled.
+		wantsClaims := len(claims) > 0 || flag != "--reuse-values"
+		if got := identities(t, "pvc"); (len(got) > 0) != wantsClaims {
+			t.Errorf("%s: got the claims %v", flag, got)
+		}
+		run(t, string(h), "rollback", "evenkeel", "1")
+		checkKept(t, claims, identities(t, "pvc"))
 	}
 }
 
-// testPersistence adds a volume to a released installation, and scales it up and down.
+// testPersistence upgrades a released installation without a volume, and scales it up and down.
 func (h helmBinary) testPersistence(t *testing.T) {
 	h.installReleased(t, "testdata/releases/0.10.0/values/default.yaml")
-	h.upgrade(t, "--reuse-values")
 	// Otherwise a second replica would turn sharing on, which restarts the first one.
-	notes := h.upgrade(t, "--reuse-values", "--set=persistence.enabled=true,shareState=true")
+	notes := h.upgrade(t, "--reset-then-reuse-values", "--set=shareState=true")
 	if !strings.Contains(notes, "evenkeel pause") {
 		t.Errorf("no warning about a lost pause: %s", notes)
 	}
@@ -115,18 +135,28 @@ func (h helmBinary) testPersistence(t *testing.T) {
 		t.Errorf("a warning, although the state is kept: %s", notes)
 	}
 	waitForPods(t, "evenkeel-state", "evenkeel-replica-1-state")
+	checkInstalledSelectors(t)
 	waitFor(t, "2", "get", "pdb/evenkeel", "--output=jsonpath={.status.expectedPods}")
 	h.upgrade(t, "--reuse-values", "--set=replicaCount=1")
 	waitForPods(t, "evenkeel-state")
-	if after := identities(t, "pvc,pods"); after != before {
-		t.Errorf("got %s, had %s", after, before)
-	}
+	checkInstalledSelectors(t)
+	checkKept(t, before, identities(t, "pvc,pods"))
 
-	// The selector of the first Deployment also matches the second pod, which must not block its rollout.
-	h.upgrade(t, "--reuse-values", "--set=replicaCount=2")
-	waitForPods(t, "evenkeel-state", "evenkeel-replica-1-state")
-	h.upgrade(t, "--reuse-values", "--set=persistence.existingClaim=mine")
+	h.upgrade(t, "--reuse-values", "--set=replicaCount=2,persistence.existingClaim=mine")
 	waitForPods(t, "mine", "evenkeel-replica-1-state")
+}
+
+// testNoStorageClass takes both ways out that the notes offer if a claim stays pending.
+func (h helmBinary) testNoStorageClass(t *testing.T) {
+	h.installReleased(t, "testdata/releases/0.10.0/values/default.yaml")
+	if notes := h.upgrade(t); !strings.Contains(notes, "persistence.storageClass") {
+		t.Errorf("no advice for a pending pod: %s", notes)
+	}
+	waitForPods(t, "evenkeel-state")
+	h.upgrade(t, "--reuse-values", "--set=persistence.storageClass=fast")
+	waitFor(t, "fast", "get", "pvc/evenkeel-state", "--output=jsonpath={.spec.storageClassName}")
+	h.upgrade(t, "--reuse-values", "--set=persistence.enabled=false")
+	waitFor(t, "1Gi", "get", "pods", "--output=jsonpath={..emptyDir.sizeLimit}")
 }
 
 func (h helmBinary) testRules(t *testing.T) {
@@ -150,8 +180,44 @@ func waitForPods(t *testing.T, claims ...string) {
 	waitFor(t, strings.Join(claims, ",")+",", "get", "pods", "--output=jsonpath={range .items[*]}{.spec..claimName},{end}")
 }
 
-// identities returns the names and UIDs of resources. A resource that is created again has another UID.
-func identities(t *testing.T, kinds string) string {
+// checkInstalledSelectors checks the selectors as the API server has them. An upgrade could leave an old label behind.
+func checkInstalledSelectors(t *testing.T) {
 	t.Helper()
-	return run(t, "kubectl", "get", kinds, "--all-namespaces", "--output=jsonpath={.items[*].metadata['name','uid']}")
+	deployments := installed[*apps.Deployment](t, "deployments")
+	for _, d := range deployments {
+		checkSelector(t, d.Spec.Selector.MatchLabels, d.Name, deployments)
+	}
+	for _, s := range installed[*core.Service](t, "services") {
+		checkSelector(t, s.Spec.Selector, s.Name+anyReplica, deployments)
+	}
+	for _, budget := range installed[*policy.PodDisruptionBudget](t, "pdb") {
+		checkSelector(t, budget.Spec.Selector.MatchLabels, budget.Name+anyReplica, deployments)
+	}
+}
+
+// installed returns evenkeel's resources of one kind.
+func installed[T any](t *testing.T, kind string) []T {
+	t.Helper()
+	out := run(t, "kubectl", "get", kind, "--all-namespaces", "--selector=app.kubernetes.io/part-of=evenkeel", "--output=json")
+	var list struct{ Items []T }
+	if err := json.Unmarshal([]byte(out), &list); err != nil {
+		t.Fatal(err)
+	}
+	return list.Items
+}
+
+// identities returns the names and UIDs of resources. A resource that is created again has another UID.
+func identities(t *testing.T, kinds string) []string {
+	t.Helper()
+	const format = "--output=jsonpath={range .items[*]}{.metadata.name}/{.metadata.uid} {end}"
+	return strings.Fields(run(t, "kubectl", "get", kinds, "--all-namespaces", format))
+}
+
+func checkKept(t *testing.T, before, after []string) {
+	t.Helper()
+	for _, identity := range before {
+		if !slices.Contains(after, identity) {
+			t.Errorf("%s is not among %v", identity, after)
+		}
+	}
 }

@@ -15,6 +15,7 @@ import (
 	"helm.sh/helm/v3/pkg/lint/support"
 	apps "k8s.io/api/apps/v1"
 	core "k8s.io/api/core/v1"
+	policy "k8s.io/api/policy/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -49,6 +50,7 @@ func checkResources(t *testing.T, all []runtime.Object) {
 	for _, d := range deployments {
 		pod := d.Spec.Template.Spec
 		checkState(t, d)
+		checkSelector(t, d.Spec.Selector.MatchLabels, d.Name, deployments)
 		container := pod.Containers[0].SecurityContext
 		if !*container.ReadOnlyRootFilesystem || *container.AllowPrivilegeEscalation || container.Capabilities.Drop[0] != "ALL" {
 			t.Errorf("%s: container has too many rights: %v", d.Name, container)
@@ -62,16 +64,10 @@ func checkResources(t *testing.T, all []runtime.Object) {
 		if errs := validation.IsDNS1035Label(s.Name); errs != nil {
 			t.Errorf("Service %s: %v", s.Name, errs)
 		}
-		selected := 0
-		for _, d := range deployments {
-			pod := labels.Set(d.Spec.Template.Labels)
-			if !pod.Has("evenkeel/replica") && labels.SelectorFromSet(s.Spec.Selector).Matches(pod) {
-				selected++
-			}
-		}
-		if selected != 1 {
-			t.Errorf("Service %s selects the pods of %d Deployments", s.Name, selected)
-		}
+		checkSelector(t, s.Spec.Selector, s.Name+anyReplica, deployments)
+	}
+	for _, budget := range ofType[*policy.PodDisruptionBudget](all) {
+		checkSelector(t, budget.Spec.Selector.MatchLabels, budget.Name+anyReplica, deployments)
 	}
 	for _, m := range ofType[*monitoring.ServiceMonitor](all) {
 		if !labels.SelectorFromSet(m.Spec.Selector.MatchLabels).Matches(labels.Set(services[0].Labels)) || m.Spec.Endpoints[0].Port != services[0].Spec.Ports[0].Name {
@@ -80,16 +76,31 @@ func checkResources(t *testing.T, all []runtime.Object) {
 	}
 }
 
+// anyReplica matches the end of a Deployment's name, after the name of its Service.
+const anyReplica = `(-replica\d+)?`
+
+// checkSelector checks that a selector matches the pods of exactly those Deployments whose names match a pattern.
+func checkSelector(t *testing.T, selector labels.Set, pattern string, deployments []*apps.Deployment) {
+	t.Helper()
+	names := regexp.MustCompile("^" + pattern + "$")
+	for _, d := range deployments {
+		isSelected := selector.AsSelector().Matches(labels.Set(d.Spec.Template.Labels))
+		if isSelected != names.MatchString(d.Name) {
+			t.Errorf("the selector for %s matches the pods of %s: %t", pattern, d.Name, isSelected)
+		}
+	}
+}
+
 // TestDefaults checks that the chart runs evenkeel like the plain manifests: once, and with the same
 // resources, rights and probes.
 func TestDefaults(t *testing.T) {
-	compareDeployments(t, "", "../kubernetes")
-	compareDeployments(t, "persistence: {enabled: true}", "../kubernetes-persistent")
+	compareDeployments(t, "../kubernetes")
+	compareDeployments(t, "../kubernetes-persistent")
 }
 
-func compareDeployments(t *testing.T, values, directory string) {
+func compareDeployments(t *testing.T, directory string) {
 	t.Helper()
-	chart := ofType[*apps.Deployment](helm(t, "%s", values))[0]
+	chart := ofType[*apps.Deployment](helm(t, ""))[0]
 	plain := ofType[*apps.Deployment](kustomize(t, directory))[0]
 	if *chart.Spec.Replicas != 1 {
 		t.Errorf("%d replicas", *chart.Spec.Replicas)
@@ -105,13 +116,23 @@ func compareDeployments(t *testing.T, values, directory string) {
 		c.ReadinessProbe.HTTPGet.Scheme = "HTTP"
 		return []any{
 			d.Name, d.Namespace, d.Spec.Replicas, d.Spec.Strategy, pod.ServiceAccountName, pod.SecurityContext,
-			c.Env, c.Ports, c.Resources, c.SecurityContext, c.LivenessProbe, c.ReadinessProbe,
+			environment(d), c.Ports, c.Resources, c.SecurityContext, c.LivenessProbe, c.ReadinessProbe,
 			d.Spec.MinReadySeconds, stateVolume(d),
 		}
 	}
 	if got, want := common(chart), common(plain); !reflect.DeepEqual(got, want) {
 		t.Errorf("chart:\n%v\nmanifests:\n%v", got, want)
 	}
+}
+
+// environment returns the variables of evenkeel, with the pod's namespace filled in as the kubelet does.
+func environment(d *apps.Deployment) map[string]string {
+	all := map[string]string{}
+	for _, variable := range d.Spec.Template.Spec.Containers[0].Env {
+		all[variable.Name] = strings.ReplaceAll(variable.Value, "$(POD_NAMESPACE)", d.Namespace)
+	}
+	delete(all, "POD_NAMESPACE")
+	return all
 }
 
 // TestNames has a release and clusters with names that Services cannot have.
@@ -194,21 +215,37 @@ func TestMinimalMetrics(t *testing.T) {
 	}
 }
 
+func TestExternalURLFromService(t *testing.T) {
+	for text, want := range map[string][]string{
+		"replicaCount: 2": {"http://evenkeel.monitoring.svc:9308", "http://evenkeel.monitoring.svc:9308"},
+		"shards: 2":       {"http://evenkeel-0.monitoring.svc:9308", "http://evenkeel-1.monitoring.svc:9308"},
+		"{service: {port: 443}, web: {config: {secret: web, tls: true}}}":      {"https://evenkeel.monitoring.svc:443"},
+		"extraEnv: [{name: EVENKEEL_WEB_EXTERNAL_URL, value: 'http://a.org'}]": {"http://a.org"},
+		"extraEnvFrom: [{secretRef: {name: mine}}]":                            {""},
+	} {
+		var got []string
+		for _, d := range ofType[*apps.Deployment](helm(t, "%s", text)) {
+			got = append(got, environment(d)["EVENKEEL_WEB_EXTERNAL_URL"])
+		}
+		slices.Sort(got)
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", text, got, want)
+		}
+	}
+}
+
 func TestExternalURLFromIngress(t *testing.T) {
+	const service = "http://evenkeel.monitoring.svc:9308"
 	for ingress, want := range map[string]string{
-		"enabled: false, hosts: [{host: a.org}]":                                                         "",
-		"enabled: true, hosts: [{host: '*.org'}]":                                                        "",
+		"enabled: false, hosts: [{host: a.org}]":                                                         service,
+		"enabled: true, hosts: [{host: '*.org'}]":                                                        service,
 		"enabled: true, hosts: [{host: '*.org'}, {host: a.org}, {host: b.org}], tls: [{hosts: [b.org]}]": "http://a.org",
 		"enabled: true, hosts: [{host: a.org, paths: [{path: '/k(/|$)(.*)'}]}], tls: [{hosts: [a.org]}]": "https://a.org/k",
 		"enabled: true, hosts: [{host: a.b.org, paths: [{path: '/.*'}]}], tls: [{hosts: ['*.b.org']}]":   "https://a.b.org",
 		"enabled: true, hosts: [{host: a.org, paths: [{path: /k/}]}], tls: [{secretName: s}]":            "https://a.org/k",
 	} {
-		got := ""
-		for _, variable := range ofType[*apps.Deployment](helm(t, "ingress: {%s}", ingress))[0].Spec.Template.Spec.Containers[0].Env {
-			if variable.Name == "EVENKEEL_WEB_EXTERNAL_URL" {
-				got = variable.Value
-			}
-		}
+		d := ofType[*apps.Deployment](helm(t, "ingress: {%s}", ingress))[0]
+		got := environment(d)["EVENKEEL_WEB_EXTERNAL_URL"]
 		if got != want {
 			t.Errorf("%s: got %q, want %q", ingress, got, want)
 		}
@@ -269,6 +306,7 @@ func TestImage(t *testing.T) {
 func TestConflicts(t *testing.T) {
 	for _, text := range []string{
 		"{replicaCount: 2, persistence: {enabled: true}, layout: perCluster, config: {clusters: [{name: a, kafka: {}}, {name: a-replica-1, kafka: {}}]}}",
+		"{replicaCount: 2, layout: perCluster, config: {clusters: [{name: a, kafka: {}}, {name: a-replica1, kafka: {}}]}}",
 		"{shards: 2, persistence: {enabled: true, existingClaim: x}}",
 		"{layout: perCluster, config: {clusters: [{name: a_b, kafka: {}}, {name: a.b, kafka: {}}]}}",
 		"{layout: perCluster, existingConfig: {secret: x}}",
@@ -301,6 +339,9 @@ func TestNullValues(t *testing.T) {
 	all := helm(t, "{replicaCount: , persistence: , ingress: , metrics: , podMonitor: }")
 	if got := *ofType[*apps.Deployment](all)[0].Spec.Replicas; got != 1 {
 		t.Errorf("got %d replicas", got)
+	}
+	if ofType[*core.PersistentVolumeClaim](all) == nil {
+		t.Error("there is no volume")
 	}
 }
 
@@ -377,6 +418,9 @@ func checkUpgrade(t *testing.T, before, after []runtime.Object) {
 	if len(alertsInResources(before)) > 0 {
 		checkEachAlertOnce(t, alertsInResources(after))
 	}
+	if got, want := countPods(after), countPods(before); got != want {
+		t.Errorf("got %d pods, had %d", got, want)
+	}
 	now := map[string]any{}
 	for _, o := range after {
 		now[nameOf(o)] = lasting(o)
@@ -386,10 +430,32 @@ func checkUpgrade(t *testing.T, before, after []runtime.Object) {
 		if rule, ok := o.(*monitoring.PrometheusRule); ok && len(rule.Spec.Groups) == 0 {
 			continue
 		}
+		if d, ok := o.(*apps.Deployment); ok && d.Spec.Selector.MatchLabels["evenkeel/replica"] != "" {
+			checkReplaced(t, d, after)
+			continue
+		}
 		is, found := now[nameOf(o)]
 		if was := lasting(o); !found || !reflect.DeepEqual(is, was) {
 			t.Errorf("%s: %v, was %v", nameOf(o), is, was)
 		}
+	}
+}
+
+func countPods(all []runtime.Object) (count int32) {
+	for _, d := range ofType[*apps.Deployment](all) {
+		count += *d.Spec.Replicas
+	}
+	return count
+}
+
+// checkReplaced checks that a Deployment with another name takes over the claim of a further replica of 0.10.0.
+func checkReplaced(t *testing.T, old *apps.Deployment, after []runtime.Object) {
+	t.Helper()
+	takesOver := func(d *apps.Deployment) bool {
+		return d.Name != old.Name && reflect.DeepEqual(stateVolume(d), stateVolume(old))
+	}
+	if !slices.ContainsFunc(ofType[*apps.Deployment](after), takesOver) {
+		t.Errorf("no new Deployment has the claim of %s", old.Name)
 	}
 }
 
@@ -405,11 +471,11 @@ func nameOf(o runtime.Object) string {
 func lasting(o runtime.Object) any {
 	switch o := o.(type) {
 	case *apps.Deployment:
-		return []any{o.Spec.Selector, o.Spec.Replicas}
+		return o.Spec.Selector
 	case *core.PersistentVolumeClaim:
 		return o.Spec
 	case *core.Service:
-		return o.Spec
+		return []any{o.Spec.Type, o.Spec.Ports}
 	}
 	return nil
 }

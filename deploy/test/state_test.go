@@ -49,7 +49,7 @@ func TestClaimPerReplica(t *testing.T) {
 			t.Errorf("the Service does not select %s", d.Name)
 		}
 	}
-	want := map[string]string{"evenkeel": "mine", "evenkeel-replica-1": "evenkeel-replica-1-state"}
+	want := map[string]string{"evenkeel": "mine", "evenkeel-replica1": "evenkeel-replica-1-state"}
 	if !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
@@ -69,6 +69,7 @@ func TestSharing(t *testing.T) {
 		"{replicaCount: 2}":                    true,
 		"{replicaCount: 2, shareState: null}":  true,
 		"{replicaCount: 2, shareState: false}": false,
+		"{replicaCount: 2, persistence: {enabled: false}}":                            true,
 		"{replicaCount: 2, persistence: {enabled: true}}":                             true,
 		"{replicaCount: 2, extraEnv: [{name: EVENKEEL_STATE_SHARE, value: 'false'}]}": false,
 	} {
@@ -101,8 +102,16 @@ func TestSidecarState(t *testing.T) {
 	}
 }
 
+func TestImagesHaveVolume(t *testing.T) {
+	for _, file := range []string{root + "/Dockerfile", "../release.Dockerfile"} {
+		if !strings.Contains(read(t, file), "\nVOLUME /var/lib/evenkeel\n") {
+			t.Errorf("%s has no volume for the state", file)
+		}
+	}
+}
+
 func TestNotesOnState(t *testing.T) {
-	for values, want := range map[string]bool{"": true, "persistence: {enabled: true}": false} {
+	for values, want := range map[string]bool{"": false, "persistence: {enabled: false}": true} {
 		if got := notes(t, values); strings.Contains(got, "persistence.enabled=true") != want {
 			t.Errorf("%q: %s", values, got)
 		}
@@ -121,9 +130,8 @@ func pages(t *testing.T) []string {
 // Helm needs no existing namespace.
 func TestDocumentedInstallations(t *testing.T) {
 	required := map[string]*regexp.Regexp{
-		"docker run ":       regexp.MustCompile(`-v \w+:/var/lib/evenkeel `),
-		"kubectl apply -k ": regexp.MustCompile(`kubernetes(-persistent|/monitoring)`),
-		"helm install ":     regexp.MustCompile(`--create-namespace`),
+		"docker run ":   regexp.MustCompile(`-v \w+:/var/lib/evenkeel `),
+		"helm install ": regexp.MustCompile(`--create-namespace`),
 	}
 	for _, page := range pages(t) {
 		for line := range strings.Lines(strings.ReplaceAll(read(t, page), "\\\n", "")) {

@@ -48,9 +48,9 @@ logFormat: logfmt               # logfmt, json
 extraArgs: []                   # more [flags](../../../docs/reference/configuration.md#flags)
 
 persistence:
-  enabled: false                # recommended: give each replica a volume for its [state](#state)
+  enabled: true                 # give each replica a volume for its [state](#state)
   size: 1Gi
-  storageClass: ""              # default: the default of the Kubernetes cluster
+  storageClass: ""              # required if the Kubernetes cluster has no default StorageClass
   accessModes: [ReadWriteOnce]
   existingClaim: ""             # an existing PersistentVolumeClaim for the first replica; not with several shards or per-cluster Deployments
 
@@ -70,7 +70,7 @@ service:
   annotations: {}
   labels: {}
 
-# Links in alerts and dashboards use the first host, unless you set config.web.external_url.
+# Links in alerts and dashboards use the first host, or else the Service, unless you set config.web.external_url.
 # Set it if TLS ends at a load balancer: links start with http:// unless tls covers the host
 ingress:
   enabled: false                # not with several shards or per-cluster Deployments

@@ -24,19 +24,31 @@ The variables that turn features on. Flags would clash with the same flags in ex
 extraEnv takes precedence, because server-side apply rejects duplicates.
 */ -}}
 {{- define "evenkeel.featureEnv" -}}
-{{- $shares := .Values.shareState }}
+{{- $values := .root.Values }}
+{{- $shares := $values.shareState }}
 {{- if not (kindIs "bool" $shares) }}
-{{- $shares = gt (int .Values.replicaCount) 1 }}
+{{- $shares = gt (int $values.replicaCount) 1 }}
 {{- end }}
-{{- $features := dict "EVENKEEL_STATE_SHARE" $shares "EVENKEEL_WEB_ENABLE_ADMIN_API" .Values.web.enableAdminAPI }}
-{{- $_ := set $features "EVENKEEL_WEB_EXTERNAL_URL" (include "evenkeel.ingressURL" .) }}
-{{- range .Values.extraEnv }}
+{{- $features := dict "EVENKEEL_STATE_SHARE" $shares "EVENKEEL_WEB_ENABLE_ADMIN_API" $values.web.enableAdminAPI }}
+{{- $url := default (include "evenkeel.serviceURL" .) (include "evenkeel.ingressURL" .root) }}
+{{- $_ := set $features "EVENKEEL_WEB_EXTERNAL_URL" $url }}
+{{- range $values.extraEnv }}
 {{- $_ := unset $features .name }}
 {{- end }}
 {{- range $name, $value := $features }}
 {{- if $value }}
 - {name: {{ $name }}, value: {{ quote $value }}}
 {{- end }}
+{{- end }}
+{{- end }}
+
+{{- /*
+The address of the Service, which outlasts a pod's host name. It is empty with extraEnvFrom, which may
+have the user's own URL and would lose against env.
+*/ -}}
+{{- define "evenkeel.serviceURL" -}}
+{{- if not .root.Values.extraEnvFrom -}}
+{{ include "evenkeel.scheme" .root }}://{{ .workload.service }}.{{ include "evenkeel.namespace" .root }}.svc:{{ .root.Values.service.port }}
 {{- end }}
 {{- end }}
 
@@ -129,7 +141,7 @@ namespace choose a group, and reject others.
 {{- end }}
 - name: state
   {{- if and $values.persistence.enabled (not (hasKey . "isTest")) }}
-  persistentVolumeClaim: {claimName: {{ default (printf "%s-state" .workload.name) .workload.existingClaim | quote }}}
+  persistentVolumeClaim: {claimName: {{ default .workload.claim .workload.existingClaim | quote }}}
   {{- else }}
   emptyDir: {sizeLimit: {{ $values.persistence.size | quote }}}
   {{- end }}
@@ -187,7 +199,7 @@ env:
   {{- if $values.existingConfig.secret }}
   - {name: EVENKEEL_CONFIG_AUTO_RELOAD_INTERVAL, value: 30s}
   {{- end }}
-  {{- with include "evenkeel.featureEnv" .root }}
+  {{- with include "evenkeel.featureEnv" . }}
   {{- trim . | nindent 2 }}
   {{- end }}
   {{- end }}

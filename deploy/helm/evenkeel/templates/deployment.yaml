@@ -30,10 +30,7 @@ spec:
     matchLabels:
       {{- include "evenkeel.selector" $root | nindent 6 }}
       app.kubernetes.io/component: {{ .part | quote }}
-      evenkeel/shard: {{ printf "%d" (int .shard) | quote }}
-      {{- with .replica }}
-      evenkeel/replica: {{ quote . }}
-      {{- end }}
+      {{- toYaml .selector | nindent 6 }}
   template:
     metadata:
       labels:
@@ -42,10 +39,7 @@ spec:
         {{- end }}
         {{- include "evenkeel.labels" $root | nindent 8 }}
         app.kubernetes.io/component: {{ .part | quote }}
-        evenkeel/shard: {{ printf "%d" (int .shard) | quote }}
-        {{- with .replica }}
-        evenkeel/replica: {{ quote . }}
-        {{- end }}
+        {{- merge (dict "evenkeel/service" .service) .selector | toYaml | nindent 8 }}
       annotations:
         {{- with $values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
@@ -61,7 +55,7 @@ spec:
       terminationGracePeriodSeconds: {{ $values.terminationGracePeriodSeconds }}
       containers:
         - name: evenkeel
-          {{- include "evenkeel.containerFields" (dict "root" $root) | nindent 10 }}
+          {{- include "evenkeel.containerFields" (dict "root" $root "workload" .) | nindent 10 }}
           args: {{ include "evenkeel.args" (dict "root" $root "workload" .) | nindent 12 }}
           ports:
             - {name: http, containerPort: 9308, protocol: TCP}

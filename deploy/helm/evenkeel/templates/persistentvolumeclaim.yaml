@@ -6,7 +6,7 @@
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
-  name: {{ printf "%s-state" .name | quote }}
+  name: {{ .claim | quote }}
   namespace: {{ include "evenkeel.namespace" $root | quote }}
   labels:
     {{- include "evenkeel.labels" $root | nindent 4 }}

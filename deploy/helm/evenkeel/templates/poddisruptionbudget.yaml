@@ -14,9 +14,6 @@ metadata:
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels:
-      {{- include "evenkeel.selector" $root | nindent 6 }}
-      app.kubernetes.io/component: {{ .part | quote }}
-      evenkeel/shard: {{ printf "%d" (int .shard) | quote }}
+    matchLabels: {{ include "evenkeel.workloadSelector" (dict "root" $root "workload" .) | nindent 6 }}
 {{- end }}
 {{- end }}

@@ -17,10 +17,7 @@ metadata:
   {{- end }}
 spec:
   type: {{ $root.Values.service.type }}
-  selector:
-    {{- include "evenkeel.selector" $root | nindent 4 }}
-    app.kubernetes.io/component: {{ .part | quote }}
-    evenkeel/shard: {{ printf "%d" (int .shard) | quote }}
+  selector: {{ include "evenkeel.workloadSelector" (dict "root" $root "workload" .) | nindent 4 }}
   ports:
     - {name: http, port: {{ $root.Values.service.port }}, targetPort: http, protocol: TCP}
 {{- end }}

@@ -2,7 +2,7 @@ apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: evenkeel-state
-  labels: {app.kubernetes.io/name: evenkeel, app.kubernetes.io/part-of: evenkeel}
+  labels: {app.kubernetes.io/name: evenkeel}
 spec:
   # Add storageClassName if your cluster has no default StorageClass.
   accessModes: [ReadWriteOnce]
