@@ -5,6 +5,7 @@ package acceptance
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -67,23 +68,86 @@ func TestSidecars(t *testing.T) {
 	}
 }
 
+// TestReplacedSidecars replaces every pod of a StatefulSet, with its broker and its emptyDir. Like Kubernetes, it goes on
+// as soon as the broker is ready, and does not wait for the sidecar to take anything over.
+func TestReplacedSidecars(t *testing.T) {
+	t.Parallel()
+	onReleases(t, func(t *testing.T, kafka string) {
+		c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Brokers: 3})
+		must(t, c.CreateTopic(t.Context(), "test", [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}}))
+		must(t, c.CreateOffsetsTopic(t.Context()))
+		sidecars := []*program{startSidecar(t, c, 0), startSidecar(t, c, 1), startSidecar(t, c, 2)}
+		for _, p := range sidecars {
+			p.waitForMetrics("it reads the cluster", time.Minute, "kafka_brokers 3", "evenkeel_state_persistent 0")
+		}
+		for _, line := range []string{"pause", "exclude 1 --for=1h", "maintenance 0 --for=1h --hold --force"} {
+			command := newCommand(t, strings.Fields(line)...)
+			command.Env = sidecars[2].cmd.Env
+			out, err := command.CombinedOutput()
+			if err != nil || strings.Contains(string(out), "not shared") {
+				t.Fatalf("%s: %v: %s", line, err, out)
+			}
+		}
+
+		for i := range slices.Backward(sidecars) {
+			sidecars[i].stop()
+			must(t, c.Broker(i).Terminate(t.Context()))
+			sidecars[i] = startSidecar(t, c, i)
+			must(t, c.Broker(i).Start(t.Context()))
+		}
+
+		for _, p := range sidecars {
+			p.waitForMetrics("it has the maintenance", time.Minute, inMaintenance("0"))
+			if status := p.elections().Clusters[0]; status.Paused == nil || len(status.Excluded) != 1 {
+				t.Errorf("the pause or the exclusion is lost: %+v", status)
+			}
+		}
+	}, "3.9.2", "4.4.0")
+}
+
+// startSidecar starts the example beside a broker, with an empty state directory and the default poll interval.
+func startSidecar(t *testing.T, c *testbed.Cluster, broker int) *program {
+	t.Helper()
+	flags := sidecarFlags(t, c.Broker(broker).Addr(), c.Broker((broker+1)%3).Addr())
+	if len(c.ZooKeepers()) > 0 {
+		flags = append(flags, "--zookeeper.servers="+c.ZooKeeper(0).Addr())
+	}
+	p := newProgram(t, flags...)
+	for _, variable := range readSidecar(t).Env {
+		// The state directories of all programs are beside the binary.
+		value := strings.Replace(variable.Value, "/var/lib/evenkeel", filepath.Dir(binary), 1)
+		p.cmd.Env = append(p.cmd.Env, variable.Name+"="+value)
+	}
+	return p.start()
+}
+
 // sidecarFlags returns the flags of the example, with the addresses of the own broker and of the Service.
 func sidecarFlags(t *testing.T, own, service string) (flags []string) {
+	t.Helper()
+	for _, arg := range readSidecar(t).Args {
+		flags = append(flags, strings.NewReplacer("localhost:9092", own, "kafka:9092", service).Replace(arg))
+	}
+	return flags
+}
+
+type sidecarContainer struct {
+	Args []string
+	Env  []struct{ Name, Value string }
+}
+
+func readSidecar(t *testing.T) sidecarContainer {
 	t.Helper()
 	content, err := os.ReadFile("../../deploy/kubernetes-sidecar.yaml")
 	must(t, err)
 	var patch struct {
 		Spec struct {
 			Template struct {
-				Spec struct{ Containers []struct{ Args []string } }
+				Spec struct{ Containers []sidecarContainer }
 			}
 		}
 	}
 	must(t, yaml.Unmarshal(content, &patch))
-	for _, arg := range patch.Spec.Template.Spec.Containers[1].Args {
-		flags = append(flags, strings.NewReplacer("localhost:9092", own, "kafka:9092", service).Replace(arg))
-	}
-	return flags
+	return patch.Spec.Template.Spec.Containers[1]
 }
 
 // awaitAlertsOfProblems waits until the problems that need action have exactly these alerts.
