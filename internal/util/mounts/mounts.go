@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -13,6 +14,9 @@ import (
 
 // ignoreVariable is how tests pass IgnoreInTests on to the binary.
 const ignoreVariable = "TEST_EVENKEEL_IGNORES_MOUNTS"
+
+// anonymousVolume matches what Docker, Podman and containerd create for the image's VOLUME if nothing is mounted there.
+var anonymousVolume = regexp.MustCompile(`/volumes/[0-9a-f]{64}(/_data)?$`)
 
 // IgnoreInTests makes all mounts count as persistent in this process and its children. The temporary files of tests may
 // be in memory or in a container.
@@ -44,6 +48,8 @@ func checkEphemeral(path, ephemeralDir string, mounts []*procfs.MountInfo) error
 		return nil
 	case strings.Contains(mount.Root, "kubernetes.io~empty-dir"):
 		return fmt.Errorf("%s is in an emptyDir", path)
+	case anonymousVolume.MatchString(mount.Root):
+		return fmt.Errorf("%s is in an anonymous volume, which a new container does not get", path)
 	case mount.FSType == "tmpfs", mount.FSType == "ramfs":
 		return fmt.Errorf("%s is in memory (%s)", path, mount.FSType)
 	case isContainerLayer(mount, mounts):

@@ -3,6 +3,7 @@ package mounts
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/prometheus/procfs"
@@ -43,6 +44,8 @@ func TestEphemeral(t *testing.T) {
 		"flag":                        {dir, dir + "/", mounts{image, volume}, true},
 		"flag for a similar name":     {dir, "/evenkeel-test/st", mounts{image, volume}, false},
 		"emptyDir":                    {dir, "", mounts{image, emptyDir}, true},
+		"anonymous volume":            {dir, "", mounts{image, {MountPoint: dir, Root: "/var/lib/docker/volumes/" + strings.Repeat("a1", 32) + "/_data"}}, true},
+		"named volume":                {dir, "", mounts{image, {MountPoint: dir, Root: "/var/lib/docker/volumes/evenkeel/_data"}}, false},
 		"emptyDir in memory":          {dir, "", mounts{image, mount(dir, "tmpfs")}, true},
 		"directory in the chart's":    {dir + "/sub", dir, mounts{image, volume}, true},
 		"volume inside the chart's":   {dir + "/sub", dir, mounts{image, emptyDir, mount(dir+"/sub", "xfs")}, false},
