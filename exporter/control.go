@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
@@ -23,10 +24,10 @@ const controlStopTimeout = 2 * time.Second
 // serveControl accepts commands of the same user and group on a Unix socket beside the state file, until the
 // returned function is called. Without a state file it does nothing.
 func (e *Exporter) serveControl(ctx context.Context) (stop func()) {
-	if !e.state.Locked() {
+	if e.state.LockedPath() == "" {
 		return func() {} // the socket, if any, belongs to the process that uses the file
 	}
-	path := e.cfg.ControlSocket()
+	path := state.ControlSocket(e.state.LockedPath())
 	listen := listenControl
 	if e.opts.ListenControl != nil {
 		listen = e.opts.ListenControl

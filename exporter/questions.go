@@ -24,6 +24,9 @@ func (e *Exporter) serveCheck(w http.ResponseWriter, r *http.Request) {
 		}
 		a := commands.NewCheckAnswer(snapshot, runs)
 		a.Report.Instance = hostproc.ProcessName()
+		e.mu.RLock()
+		defer e.mu.RUnlock()
+		a.HasDefaultURL = e.cfg.Web.HasDefaultURL
 		return a
 	})
 }

@@ -63,9 +63,7 @@ func (o *options) prepareServer(cfg *config.Config, log *slog.Logger) (listen fu
 
 // checkListenAddresses returns an error for addresses on which no host could listen.
 func (o *options) checkListenAddresses() error {
-	// The server for kafka_exporter's TLS flags only listens on TCP addresses.
-	usesToolkit := !o.kafkaExporter.serverTLS
-	if usesToolkit && o.web.WebSystemdSocket != nil && *o.web.WebSystemdSocket {
+	if o.usesSystemdSockets() {
 		return nil
 	}
 	addresses := *o.web.WebListenAddresses
@@ -76,7 +74,7 @@ func (o *options) checkListenAddresses() error {
 		if err != nil {
 			return fmt.Errorf("%w; write it as in :9308 or 127.0.0.1:9308", err)
 		}
-		if isVsock && !usesToolkit {
+		if isVsock && o.kafkaExporter.serverTLS {
 			return errors.New("vsock cannot be combined with --server.tls.enabled")
 		}
 		// The ports of vsock are not limited to those of TCP.

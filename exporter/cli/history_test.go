@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/exporter/commands"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
 
@@ -89,11 +90,19 @@ func TestHistoryNeedsNoConfiguration(t *testing.T) {
 	t.Chdir(t.TempDir())
 	t.Setenv("STATE_DIRECTORY", ".")
 	writeFile(t, "state.json", `{"version": 1, "clusters": {"prod": {}}}`)
-	cfg, err := storedConfiguration(config.NoClusterError{})
+	cfg, err := storedConfiguration(config.NoClusterError{}, nil)
 	if err != nil || cfg.StateFile != "state.json" || len(cfg.Clusters) != 1 || cfg.Clusters[0].Name != "prod" {
 		t.Errorf("got %+v, %v", cfg, err)
 	}
-	if _, err := storedConfiguration(config.NoClusterError{StateFile: "missing"}); !errors.Is(err, errNoStoredHistory) {
+	if _, err := storedConfiguration(config.NoClusterError{StateFile: "missing"}, nil); !errors.Is(err, errNoStoredHistory) {
 		t.Errorf("without a state file: %v", err)
+	}
+	writeFile(t, "state-9309.json", `{"version": 1, "clusters": {"staging": {}}}`)
+	if _, err := storedConfiguration(config.NoClusterError{}, nil); !errors.Is(err, commands.ErrSeveralInstances) {
+		t.Errorf("with two state files: %v", err)
+	}
+	cfg, err = storedConfiguration(config.NoClusterError{}, []string{"staging"})
+	if err != nil || cfg.StateFile != "state-9309.json" {
+		t.Errorf("with --cluster: got %+v, %v", cfg, err)
 	}
 }

@@ -77,7 +77,7 @@ func TestCommandWithoutCluster(t *testing.T) {
 		}
 		socket := ""
 		if err == nil {
-			socket = cfg.Remote.Socket
+			socket = strings.Join(cfg.Remote.Sockets, " ")
 		}
 		if socket != c.socket {
 			t.Errorf("%+v: got %q, %v", c, socket, err)
