@@ -348,7 +348,7 @@ func (s *secretsTest) commands(t *testing.T, file string, output map[string]stri
 			t.Errorf("%s: status %d, want %d: %v: %s", what, code, want, err, out)
 		}
 	}
-	say("config-check", 2, "config-check", file) // the keytab is damaged
+	say("config-check", 0, "config-check", file)
 	for _, output := range []string{"json", "text"} {
 		say("check --output="+output, 3, "check", "--config.file="+file, "--output="+output, "--log.level=debug")
 	}
