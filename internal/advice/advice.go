@@ -153,5 +153,5 @@ func (a Advice) First(partial ...ID) Advice {
 		return a
 	}
 	a.Steps = kept
-	return Join(a, Do("see other steps", "For the other steps, see the status page or run evenkeel check."))
+	return Join(a, Do("see other steps", "For the other steps, see the status page."))
 }
