@@ -112,6 +112,21 @@ func (l zooKeeperLock) Load(ctx context.Context) (data []byte, version int32, er
 	return data, version, explainLockError(err, l.reader.LastEnsemble())
 }
 
+// CheckACL implements sharedstate.Znode.
+func (l zooKeeperLock) CheckACL(ctx context.Context) (*zookeeper.OpenError, error) {
+	open, err := l.Lock.CheckACL(ctx)
+	return open, explainLockError(err, l.reader.LastEnsemble())
+}
+
+// Store implements sharedstate.VersionedData.
+func (l zooKeeperLock) Store(ctx context.Context, data []byte, version int32) (int32, error) {
+	version, err := l.Lock.Store(ctx, data, version)
+	if zookeeper.IsUnauthorized(err) {
+		err = fmt.Errorf("%w: set zookeeper.sasl or zookeeper.auth to a ZooKeeper login that may write it", err)
+	}
+	return version, err
+}
+
 // explainLockError only suggests doing without ZooKeeper if a poll has shown that Kafka no longer needs it.
 func explainLockError(err error, e *cluster.Ensemble) error {
 	switch {

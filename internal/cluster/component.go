@@ -27,6 +27,8 @@ const (
 	ComponentPauses Component = "pauses"
 	// ComponentSharing fails if the instance is meant to share its state, but does not.
 	ComponentSharing Component = "sharing"
+	// ComponentZnode fails if the znode with the shared state is more open than Kafka's own.
+	ComponentZnode Component = "znode"
 	// ComponentSeries fails if a scrape is very large, unless the cluster has minimal metrics.
 	ComponentSeries Component = "series"
 	// ComponentMemory fails if a poll may need more memory than the limit allows.
