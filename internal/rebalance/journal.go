@@ -79,6 +79,8 @@ type Run struct {
 	LimitAssumed []int32 `json:"limit_assumed,omitempty"`
 	// LockError is why the run did without the election lock.
 	LockError string `json:"lock_error,omitempty"`
+	// LockLost reports whether the election lock was unavailable when the run ended.
+	LockLost bool `json:"lock_lost,omitempty"`
 	// Batches is the number of batches.
 	Batches int `json:"batches"`
 	// Counts holds the partition counts by result.

@@ -28,7 +28,9 @@ func testEvenLeaders(t *testing.T, kafka string) {
 	must(t, c.ProduceBytes(ctx, "moving", 0, 8<<20))
 	const settle = 10 * time.Second
 	p, file := startWithAdmin(t, c, fmt.Sprintf("settle: %s, batch_size: 6, batch_pause: 200ms", settle), filepath.Join(t.TempDir(), "state.json"))
+	saveOrder := "--save-order=" + filepath.Join(t.TempDir(), "old-order.json")
 	reorder := func(status int, args ...string) error {
+		args = append(args, saveOrder)
 		got, out, errs := run(t, append([]string{"elect", "--reorder", "--config.file=" + file, "--log.level=error"}, args...)...)
 		t.Logf("elect --reorder %v: status %d\n%s%s", args, got, out, errs)
 		if got != status {
