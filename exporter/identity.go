@@ -64,21 +64,34 @@ func (e *Exporter) isRecipient(r *http.Request) bool {
 // signature returns the end of a command's result, which names the instance and says if no other one will learn of it.
 func signature(watcher *watch.Watcher) string {
 	_, err := watcher.SharedStore()
-	return fmt.Sprintf(" (instance %s%s)", hostproc.ProcessName(), sharingNote(err))
+	note, _ := sharingNote(err, watcher.Config.SharesState)
+	return fmt.Sprintf(" (instance %s%s)", hostproc.ProcessName(), note)
 }
 
-// sharingNote explains an error of [watch.Watcher.SharedStore]. The manual tells operators to stop a rolling restart at the words
-// "not shared", so they only appear if the instance was told to share its state and cannot.
-func sharingNote(err error) string {
-	const alone = "; stored on this instance only, which is fine for a single instance; several instances need "
+// sharingNote explains an error of [watch.Watcher.SharedStore]. It is only a failure, and only has the words "not shared",
+// if the instance was told to share its state.
+func sharingNote(err error, sharesState bool) (note string, isFailure bool) {
+	const alone = "; stored on this instance only, which is fine for a single instance; "
 	switch {
 	case err == nil:
-		return ""
+		return "", false
 	case errors.Is(err, sharedstate.ErrNoStateShare):
-		return alone + "--state.share"
+		return alone + "several instances need --state.share", false
 	case errors.Is(err, sharedstate.ErrNoLockPath):
-		return alone + "a rebalance.lock_path"
+		return alone + "several instances need a rebalance.lock_path", false
+	case !sharesState:
+		return alone + err.Error(), false
 	default:
-		return "; warning: not shared with other instances, because " + err.Error()
+		return "; warning: not shared with other instances, because " + err.Error(), true
 	}
+}
+
+// hasFailedToShare reports whether other instances may exist that have not learned of the last command.
+func hasFailedToShare(watcher *watch.Watcher) bool {
+	if watcher.Requests.HasPending() && !watcher.Rebalancer.IsAlone() {
+		return true
+	}
+	_, err := watcher.SharedStore()
+	_, isFailure := sharingNote(err, watcher.Config.SharesState)
+	return isFailure
 }

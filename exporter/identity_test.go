@@ -6,9 +6,10 @@ import (
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/sharedstate"
+	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
 
-// The manual tells operators to stop a rolling restart if a command prints "not shared".
+// Scripts for 0.10.0 stop a rolling restart if a command prints "not shared".
 func TestOnlyFailedSharingIsCalledNotShared(t *testing.T) {
 	for _, c := range []struct {
 		err        error
@@ -19,9 +20,11 @@ func TestOnlyFailedSharingIsCalledNotShared(t *testing.T) {
 		{err: sharedstate.ErrNoStateShare, names: "--state.share"},
 		{err: sharedstate.ErrNoLockPath, names: "rebalance.lock_path"},
 		{err: errors.New("GROUP_AUTHORIZATION_FAILED"), names: "GROUP_AUTHORIZATION_FAILED", isAFailure: true},
+		{err: &zookeeper.OpenError{}, names: "ZooKeeper login", isAFailure: true},
+		{err: &zookeeper.OpenError{}, names: "ZooKeeper login"},
 	} {
-		note := sharingNote(c.err)
-		if strings.Contains(note, "not shared") != c.isAFailure || !strings.Contains(note, c.names) {
+		note, isFailure := sharingNote(c.err, c.isAFailure)
+		if isFailure != c.isAFailure || strings.Contains(note, "not shared") != c.isAFailure || !strings.Contains(note, c.names) {
 			t.Errorf("%v: got %q", c.err, note)
 		}
 	}

@@ -14,6 +14,8 @@ const (
 	RecipientHeader = "Evenkeel-Recipient"
 	// PendingHeader marks the response to a command that the instance could not share yet.
 	PendingHeader = "Evenkeel-Pending"
+	// UnsharedHeader is true in the response to a command that other instances may have missed, and otherwise false.
+	UnsharedHeader = "Evenkeel-Unshared"
 )
 
 // MonitoredCluster is what an instance says about one of its clusters before the first question.
