@@ -13,7 +13,7 @@ import (
 // OpenError means that clients without a login may be able to change the state of a lock, but not Kafka's znodes.
 type OpenError struct {
 	Path string
-	// Exists is false if the first client that writes will choose the ACL.
+	// Exists is false if the first client that writes will choose the ACL. It is only set with a login.
 	Exists   bool
 	HasLogin bool
 }
@@ -23,11 +23,12 @@ func (e *OpenError) Error() string {
 		return fmt.Sprintf("znode %s is not protected by an ACL as Kafka's znodes are: "+
 			"run an instance whose ZooKeeper login has the ADMIN permission on it, or delete it", e.Path)
 	}
-	return fmt.Sprintf("znode %s is not protected by an ACL as Kafka's znodes are, so sharing needs a ZooKeeper login: "+
+	return fmt.Sprintf("ACLs protect Kafka's znodes, so sharing through znode %s needs a ZooKeeper login: "+
 		"give all instances the same zookeeper.sasl or zookeeper.auth", e.Path)
 }
 
-// CheckACL returns an [OpenError] unless the lock is closed to anonymous writers, or Kafka's znodes are open to them too.
+// CheckACL returns an [OpenError] if Kafka's znodes are closed to anonymous writers, unless this process has a login and the
+// lock is closed to them too.
 // Call it before [Lock.Load], so that the data is never older than the ACL that vouches for it.
 func (l *Lock) CheckACL(ctx context.Context) (*OpenError, error) {
 	open, err := call(ctx, l.session, l.checkACL)
@@ -48,6 +49,10 @@ func (l *Lock) checkACL(conn *client) (*OpenError, error) {
 		return nil, nil
 	}
 	open := &OpenError{Path: l.path, HasLogin: l.session.opts.Auth != nil}
+	// Any client can create the lock first, and give it an ACL for a login of its own.
+	if !open.HasLogin {
+		return open, nil
+	}
 	// Whoever may change the parent can replace the state.
 	for _, path := range []string{l.path, l.path + stateName} {
 		acl, _, err := conn.GetACL(path)
