@@ -49,13 +49,34 @@ func TestDoubtfulValues(t *testing.T) {
 	}
 }
 
+func TestSeveritiesIgnoreCase(t *testing.T) {
+	for typed, want := range map[string]string{"Critical": "critical", "WARNING": "warning", "Info": "info", "None": "none", "P1": "P1"} {
+		override := "overrides: {A: {severity: " + typed + ", labels: {severity: " + typed + ", team: Info}}}"
+		text := "clusters: [{name: a, kafka: {brokers: [k:1]}, alerts: {" + override + "}}]\nalerts: {labels: {severity: " + typed + "}, " + override + "}"
+		file := filepath.Join(t.TempDir(), "evenkeel.yml")
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		forRules, err := LoadAlerts(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		cfg := parse(t, text)
+		if got := cfg.Alerts.Labels["severity"]; got != want || len(cfg.Warnings) > 0 {
+			t.Errorf("%s: got the label %s, and the warnings %v", typed, got, cfg.Warnings)
+		}
+		for _, o := range []AlertOverride{cfg.Alerts.Overrides["A"], cfg.Clusters[0].AlertOverrides["A"], forRules.Alerts.Overrides["A"]} {
+			if o.Severity != want || o.Labels["severity"] != want || o.Labels["team"] != "Info" {
+				t.Errorf("%s: got %+v, want the severity %s", typed, o, want)
+			}
+		}
+	}
+}
+
 func TestValuesAsMeant(t *testing.T) {
-	cfg := parse(t, "---\n---\n"+minimal("alerts:\n  labels: {a: '{{ $labels.broker }}'}\n  overrides: {A: {threshold: 010, severity: Critical}}\n---\n"))
+	cfg := parse(t, "---\n---\n"+minimal("alerts:\n  labels: {a: '{{ $labels.broker }}'}\n  overrides: {A: {threshold: 010}}\n---\n"))
 	if got := *cfg.Alerts.Overrides["A"].Threshold; got != 10 {
 		t.Errorf("010 is %g", got)
-	}
-	if len(cfg.Warnings) != 1 || !strings.Contains(cfg.Warnings[0].Error(), ":8: alerts.overrides.A.severity") {
-		t.Errorf("got warnings %v, want one for the severity", cfg.Warnings)
 	}
 	for text, want := range map[string]Bytes{"500Gi": 500 << 30, "500 GB": 500e9, "500G": 500e9, "1.5tb": 1.5e12, "2 TiB": 2 << 40, "500": 0} {
 		var got Bytes
