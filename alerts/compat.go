@@ -17,6 +17,8 @@ import (
 type exporter struct {
 	labels map[string]string // its names for evenkeel's labels
 	series []recorded
+	// needsPartitions is true if some of the series are recorded from per-partition series.
+	needsPartitions bool
 }
 
 // recorded is a series with the same meaning as an expression.
@@ -48,7 +50,8 @@ const (
 // exporters contains the series of other exporters that have an equivalent.
 var exporters = map[string]exporter{
 	"burrow": {
-		labels: map[string]string{"kafka_cluster": "cluster", "consumergroup": "consumer_group"},
+		needsPartitions: true,
+		labels:          map[string]string{"kafka_cluster": "cluster", "consumergroup": "consumer_group"},
 		series: []recorded{
 			{"burrow_kafka_consumer_current_offset", "kafka_consumergroup_current_offset", "kafka_cluster consumergroup"},
 			{"burrow_kafka_consumer_lag_total", totalLag, "kafka_cluster consumergroup"},
@@ -58,7 +61,8 @@ var exporters = map[string]exporter{
 		},
 	},
 	"kafka-lag-exporter": {
-		labels: map[string]string{"kafka_cluster": "cluster_name", "consumergroup": "group"},
+		needsPartitions: true,
+		labels:          map[string]string{"kafka_cluster": "cluster_name", "consumergroup": "group"},
 		series: []recorded{
 			{"kafka_consumergroup_group_lag", "kafka_consumergroup_lag", "kafka_cluster consumergroup"},
 			{"kafka_consumergroup_group_lag_seconds", "kafka_consumergroup_lag_seconds", "kafka_cluster consumergroup"},
@@ -73,6 +77,7 @@ var exporters = map[string]exporter{
 		},
 	},
 	"kminion": {
+		needsPartitions: true,
 		labels: map[string]string{
 			"broker":        "broker_id",
 			"consumergroup": "group_id",
@@ -131,8 +136,17 @@ func Compat(name string) (File, error) {
 		group.Rules = append(group.Rules, rulefmt.Rule{Record: s.name, Expr: e.rename(s)})
 	}
 	content, err := yaml.Marshal(rulefmt.RuleGroups{Groups: []rulefmt.RuleGroup{group}})
+	if e.needsPartitions {
+		content = append([]byte("# "+CompatRequirement+".\n"), content...)
+	}
 	return File{name + ".yml", content}, err
 }
+
+// CompatRequirement says what the rules of an exporter need if [CompatNeedsPartitions] is true for it.
+const CompatRequirement = "These rules need per-partition series: run evenkeel with --metrics.per-partition, or set metrics.per_partition: true"
+
+// CompatNeedsPartitions reports whether the recording rules for an exporter read per-partition series.
+func CompatNeedsPartitions(name string) bool { return exporters[name].needsPartitions }
 
 // rename returns the expression of a series with the exporter's labels. Several instances of evenkeel give a
 // single series.

@@ -109,24 +109,13 @@ func TestPanels(t *testing.T) {
 	}
 }
 
-// TestPartitionPanels checks that only the panels about single partitions need their series, and say where else to look.
-func TestPartitionPanels(t *testing.T) {
-	declared := metrics(t)
-	var got []string
-	for _, d := range load(t) {
-		for _, p := range d.Panels {
-			words := regexp.MustCompile(`\w+`).FindAllString(fmt.Sprint(p.Targets), -1)
-			if slices.ContainsFunc(words, func(name string) bool { return slices.Contains(declared[name].labels, "partition") }) {
-				got = append(got, p.Title)
-				if !strings.Contains(p.FieldConfig.Defaults.NoValue, "status page") {
-					t.Errorf("%s does not point to the status page", p.Title)
-				}
-			}
+// TestPartitionLinks checks that the tables of topics and groups lead to their partitions.
+func TestPartitionLinks(t *testing.T) {
+	for _, list := range []string{"topics", "groups"} {
+		panels := fmt.Sprint(load(t)["evenkeel-"+list+".json"].Panels)
+		if !strings.Contains(panels, "${status_page:raw}/clusters/${kafka_cluster:percentencode}/"+list+"/") {
+			t.Errorf("no panel links to the %s on the status page", list)
 		}
-	}
-	slices.Sort(got)
-	if want := []string{"Lag by partition", "Partitions"}; !slices.Equal(got, want) {
-		t.Errorf("%q need per-partition series, want %q", got, want)
 	}
 }
 
@@ -362,7 +351,7 @@ func TestLinks(t *testing.T) {
 				t.Errorf("%s: %s links to several clusters", file, p.Title)
 			}
 			for _, link := range regexp.MustCompile(`url:\S*__value[^]\s]*`).FindAllString(fmt.Sprint(p.FieldConfig.Overrides), -1) {
-				if link != "url:${__value.raw:raw}" && !strings.HasSuffix(link, "=${__value.raw:percentencode}") {
+				if link != "url:${__value.raw:raw}" && !strings.HasSuffix(link, "${__value.raw:percentencode}") {
 					t.Errorf("%s: %s: Grafana's default encoding is wrong for %s", file, p.Title, link)
 				}
 			}

@@ -95,10 +95,10 @@ unless on (kafka_cluster, consumergroup) last_over_time(kafka_consumergroup_owne
 
 func groups() *dashboard.DashboardBuilder {
 	board := newBoard("groups", "Kafka: consumer groups", "Which groups are lagging, and why.", false).
+		WithVariable(statusPageVariable()).
 		WithVariable(ownerVariable("consumergroup")).
 		WithVariable(variable("consumergroup", "Group", query("label_values(kafka_consumergroup_members{}, consumergroup)"), true)).
 		WithVariable(variable("topic", "Topic", query("label_values(kafka_consumergroup_current_offset_sum{"+selectedGroups+"}, topic)"), true))
-	byPartition := peak("kafka_consumergroup_lag{"+groupAndTopic+"}") + "\nunless ignoring (partition, reason) " + peak("kafka_consumergroup_lag_ignored")
 	return withLagAndRates(board).
 		WithPanel(tile(
 			"Groups",
@@ -119,15 +119,7 @@ func groups() *dashboard.DashboardBuilder {
 		WithPanel(groupTable().Height(12)).
 		WithPanel(ignoredLagTable().Span(12)).
 		WithPanel(ranked(lagGraph("Messages that do not count", "The lag of the rows in the table beside this graph.", "short", "kafka_consumergroup_lag_sum", "and"),
-			common.LegendPlacementRight).NoValue("none, or unknown")).
-		WithRow(dashboard.NewRowBuilder("Partitions").Collapsed(true).
-			WithPanel(ranked(graph("Lag by partition",
-				"The partitions with the highest lag. One line far above the others indicates a slow consumer or a hot key. "+
-					"Without per-partition series, open the group on evenkeel's status page.",
-				"short",
-				"{{consumergroup}} {{topic}}/{{partition}}",
-				"topk(10, max by (consumergroup, topic, partition) ("+byPartition+ofGroupOwner+"))",
-			), common.LegendPlacementRight).Span(24).NoValue(withoutPartitions)))
+			common.LegendPlacementRight).NoValue("none, or unknown"))
 }
 
 func groupTable() *table.PanelBuilder {
@@ -139,9 +131,9 @@ func groupTable() *table.PanelBuilder {
 	const lag = `sum by (consumergroup) (max by (consumergroup, topic) (kafka_consumergroup_lag_sum{` + selectedGroups + `}` + inConsumedTopics + ofSelection + `))
 unless group by (consumergroup) (kafka_consumergroup_current_offset_sum{} unless kafka_consumergroup_lag_sum` + inConsumedTopics + `)`
 	const description = "One row per group that is not unused, the worst first, with its lag in all topics that it consumes. " +
-		"Lag is compared with the lowest objective of the group. Click a name to see only that group."
+		"Lag is compared with the lowest objective of the group. Click a name to see only that group, or its partitions on the status page."
 	return grid("Groups", description, "Lag / objective",
-		column{header: "Group", label: "consumergroup", config: append(link("groups", "consumergroup"), width(300))},
+		column{header: "Group", label: "consumergroup", config: append(link("groups", "consumergroup", partitionsLink("groups")), width(300))},
 		column{
 			header: "Status",
 			label:  "status",

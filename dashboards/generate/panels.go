@@ -233,13 +233,28 @@ func filled(values []dashboard.ValueMapping) []dashboard.DynamicConfigValue {
 }
 
 // link opens a dashboard with a variable set to the cell's value. Grafana would leave characters such as & as they are.
-func link(board, variable string) []dashboard.DynamicConfigValue {
+func link(board, variable string, others ...map[string]any) []dashboard.DynamicConfigValue {
 	url := boardURL(board) + "&${__url_time_range}"
 	if variable != "kafka_cluster" {
 		url += "&${kafka_cluster:queryparam}"
 	}
 	url += "&var-" + variable + "=${__value.raw:percentencode}"
-	return []dashboard.DynamicConfigValue{{Id: "links", Value: []map[string]string{{"title": "Open", "url": url}}}}
+	return []dashboard.DynamicConfigValue{{Id: "links", Value: append([]map[string]any{{"title": "Open", "url": url}}, others...)}}
+}
+
+// statusPageVariable is the address of an instance that monitors the selected cluster.
+func statusPageVariable() *dashboard.QueryVariableBuilder {
+	return variable("status_page", "Status page", query("label_values(evenkeel_web_info{}, external_url)"), false).
+		Hide(dashboard.VariableHideHideVariable)
+}
+
+// partitionsLink opens the topic or group of a cell on the status page, because partitions have no series by default.
+func partitionsLink(list string) map[string]any {
+	return map[string]any{
+		"title":       "Partitions on the status page",
+		"url":         "${status_page:raw}/clusters/${kafka_cluster:percentencode}/" + list + "/${__value.raw:percentencode}",
+		"targetBlank": true,
+	}
 }
 
 // whenEmpty sets the text for a table without rows, which must not appear in its empty cells.

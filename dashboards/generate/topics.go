@@ -19,19 +19,10 @@ var topicStates = mappings(
 	state{"offline", red},
 )
 
-const (
-	selectedTopics = `topic=~"$topic"`
-
-	// withoutPartitions is for the panels about single partitions.
-	withoutPartitions = "No per-partition series. See evenkeel's status page."
-)
+const selectedTopics = `topic=~"$topic"`
 
 func ofTopic(metric string) string {
 	return "max by (topic) (" + metric + "{" + selectedTopics + "}" + ofTopicOwner + ")"
-}
-
-func ofPartition(metric string) string {
-	return "max by (topic, partition) (" + metric + "{" + selectedTopics + "}" + ofTopicOwner + ")"
 }
 
 // slope returns by how much offsets rise per second. Unlike rate(), it does not dip if samples are missing. It is
@@ -49,8 +40,8 @@ func busiestTopics(rates string) string { return "topk(10, max by (topic) (" + r
 
 func topics() *dashboard.DashboardBuilder {
 	consumed := slope("kafka_consumergroup_current_offset_sum{"+selectedTopics+"}") + ofTopicOwner
-	partitionProduced := slope("kafka_topic_partition_current_offset{"+selectedTopics+"}") + ofTopicOwner
 	return newBoard("topics", "Kafka: topics", "Traffic and replication of each topic.", false).
+		WithVariable(statusPageVariable()).
 		WithVariable(ownerVariable("topic")).
 		WithVariable(variable("topic", "Topic", `label_values(kafka_topic_partitions{job=~"$job",kafka_cluster=~"$kafka_cluster"}, topic)`, true)).
 		WithPanel(ranked(graph("Messages produced per second", "The ten busiest topics. Good: no sudden change.", "short",
@@ -62,8 +53,8 @@ func topics() *dashboard.DashboardBuilder {
 			"{{topic}}",
 			"topk(10, sum by (topic) (max by (consumergroup, topic) ("+consumed+")))",
 		), common.LegendPlacementRight)).
-		WithPanel(grid("Topics", "One row per topic, the worst first. Click a name to see its partitions below.", "State",
-			column{header: "Topic", label: "topic", config: append(link("topics", "topic"), width(300))},
+		WithPanel(grid("Topics", "One row per topic, the worst first. Click a name to see only that topic, or its partitions on the status page.", "State",
+			column{header: "Topic", label: "topic", config: append(link("topics", "topic", partitionsLink("topics")), width(300))},
 			column{header: "State", expr: ofTopic("kafka_topic_health"), config: colored(topicStates)},
 			column{header: "Partitions", expr: ofTopic("kafka_topic_partitions")},
 			column{header: "Replicas", expr: ofTopic("kafka_topic_replication_factor")},
@@ -72,18 +63,5 @@ func topics() *dashboard.DashboardBuilder {
 			column{header: "Silent for", expr: "time() - " + ofTopic("kafka_topic_last_message_timestamp_seconds"), config: unit("s")},
 			column{header: "Messages stored", expr: ofTopic("kafka_topic_current_offset") + " - " + ofTopic("kafka_topic_oldest_offset")},
 			column{header: "Size", expr: ofTopic("kafka_topic_size_bytes"), config: unit("bytes")},
-		).Height(12)).
-		WithRow(dashboard.NewRowBuilder("Partitions").Collapsed(true).
-			WithPanel(whenEmpty(grid("Partitions", "Every partition of the selected topics. Without per-partition series, open the topic on evenkeel's status page.", "Messages/s",
-				column{header: "Topic", label: "topic"},
-				column{header: "Partition", label: "partition"},
-				column{header: "Leader", expr: ofPartition("kafka_topic_partition_leader")},
-				column{header: "Preferred leader", expr: ofPartition("kafka_topic_partition_leader_is_preferred"), config: colored(yesNo)},
-				column{header: "Replicas", expr: ofPartition("kafka_topic_partition_replicas")},
-				column{header: "In sync", expr: ofPartition("kafka_topic_partition_in_sync_replica")},
-				column{header: "Messages/s", expr: "max by (topic, partition) (" + partitionProduced + ")"},
-				column{header: "Messages stored", expr: ofPartition("kafka_topic_partition_current_offset") + " - " + ofPartition("kafka_topic_partition_oldest_offset")},
-			), withoutPartitions).Height(12)))
+		).Height(12))
 }
-
-var yesNo = mappings(state{"no", yellow}, state{"yes", plain})

@@ -109,6 +109,12 @@ func TestFlagsWithFile(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			// TestPerPartition checks when kafka_exporter's flags keep its series.
+			if series := got.Clusters[0].Metrics.PerPartition; series == config.PerPartitionKafkaExporter {
+				want.Clusters[0].Metrics.PerPartition = series
+				want.Clusters[0].Topics.PerPartition = series
+				want.Clusters[0].Groups.PerPartition = series
+			}
 			if !reflect.DeepEqual(got, want) {
 				t.Errorf("got %+v\nwant %+v", got, want)
 			}

@@ -117,6 +117,21 @@ func (k *kafkaExporter) addServer(cmd *kingpin.CmdClause) {
 	flag("server.tls.key-file").StringVar(&k.serverFiles.TLSKeyPath)
 }
 
+// series returns a flag that keeps kafka_exporter's per-partition series if one of its flags has a value, because
+// dashboards and rules rely on them. A configuration file and --metrics.per-partition take precedence.
+func (k *kafkaExporter) series() []config.Flag {
+	i := slices.IndexFunc(k.cluster, func(f *clusterFlag) bool { return f.Text != "" })
+	if i < 0 {
+		return nil
+	}
+	return []config.Flag{{
+		Name:       k.cluster[i].Name,
+		Key:        "metrics.per_partition",
+		Text:       string(config.PerPartitionKafkaExporter),
+		IsFallback: true,
+	}}
+}
+
 // translate returns the flags that describe the cluster, with the values of their keys.
 func (k *kafkaExporter) translate() []config.Flag {
 	k.clearUnless("sasl.enabled", "sasl.", "sasl.username", "sasl.password", "sasl.mechanism")

@@ -14,7 +14,8 @@ import (
 // Digest returns a hash of the settings that decide what evenkeel finds in a cluster. They include passwords, so the
 // hash must not leave the host.
 //
-// A command may compare it with the hash of another release, so a new field needs the digest:"omitzero" tag.
+// A command may compare it with the hash of another release, so a new field needs the digest:"omitzero" tag. A field
+// that only selects series has a hashed tag, with the text that stands for it in every release.
 func (c Cluster) Digest() string {
 	c.ExternalURL = ""
 	c.AlertLabels = nil
@@ -65,6 +66,10 @@ func writeValue(w io.Writer, v reflect.Value) {
 }
 
 func writeField(w io.Writer, field reflect.StructField, v reflect.Value) {
+	if text, isConstant := field.Tag.Lookup("hashed"); isConstant {
+		fmt.Fprint(w, text, ";")
+		return
+	}
 	if field.Tag.Get("digest") == "omitzero" {
 		if v.IsZero() {
 			return

@@ -71,7 +71,11 @@ func (s *source) applyFlags(cfg *Config) error {
 func (s *source) applyClusterFlags(c *Cluster, flags []Flag) error {
 	c.Name = cmp.Or(c.Name, DefaultClusterName)
 	flags = slices.DeleteFunc(flags, func(f Flag) bool {
-		return f.IsFallback && len(given(*c, append(replacedBy(f.Key), "kafka.command_config")...)) > 0
+		keys := replacedBy(f.Key)
+		if strings.HasPrefix(f.Key, "kafka.") {
+			keys = append(keys, "kafka.command_config")
+		}
+		return f.IsFallback && len(given(*c, keys...)) > 0
 	})
 	mapping := &yaml.Node{Kind: yaml.MappingNode}
 	for _, f := range flags {

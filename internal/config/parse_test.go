@@ -142,12 +142,11 @@ func TestDefaults(t *testing.T) {
 			AdminServerPort: 8080,
 			SASL:            ZooKeeperSASL{Kerberos: Kerberos{ServiceName: "zookeeper", ConfigFile: "/etc/krb5.conf"}},
 		},
-		Poll:    Poll{Interval: 15 * time.Second, Timeout: 10 * time.Second},
-		Metrics: Metrics{PerPartition: true},
-		Topics:  Topics{Filter: Filter{Include: every}, PerPartition: PerPartitionAuto},
+		Poll:   Poll{Interval: 15 * time.Second, Timeout: 10 * time.Second},
+		Topics: Topics{Filter: Filter{Include: every}, PerPartition: PerPartitionOff},
 		Groups: Groups{
 			Filter:        Filter{Include: every},
-			PerPartition:  true,
+			PerPartition:  PerPartitionOff,
 			QuietPatterns: Patterns{regexp.MustCompile(`^(console-consumer-\d+|anonymous\..*)$`)},
 			Quiet:         regexp.MustCompile(`^(console-consumer-\d+|anonymous\..*)$`),
 		},
@@ -193,7 +192,7 @@ func TestSeveralClusters(t *testing.T) {
 	if len(second.Kafka.Brokers) != 0 {
 		t.Errorf("got brokers %q, want none", second.Kafka.Brokers)
 	}
-	if first.Topics.PerPartition != PerPartitionOff || first.Groups.PerPartition || first.Rebalance.LockPath != "" {
+	if first.Topics.PerPartition != PerPartitionOff || first.Groups.PerPartition != PerPartitionOff || first.Rebalance.LockPath != "" {
 		t.Errorf("got %+v", first)
 	}
 	if g := first.Groups; !slices.Equal(g.Watch, []string{"billing", "audit"}) {
@@ -397,7 +396,7 @@ func TestEnvironmentInAnyType(t *testing.T) {
 		"    rebalance: {batch_size: \"${TEST_INT}\"}\n")+
 		"state_file: ${TEST_EMPTY}\n")
 	c := cfg.Clusters[0]
-	if c.Poll.Interval != 5*time.Second || c.Groups.PerPartition || c.Rebalance.BatchSize != 7 ||
+	if c.Poll.Interval != 5*time.Second || c.Groups.PerPartition != PerPartitionOff || c.Rebalance.BatchSize != 7 ||
 		!slices.Equal(c.Groups.Watch, []string{"7", "null"}) || cfg.StateFile != "" {
 		t.Errorf("got %+v", cfg)
 	}

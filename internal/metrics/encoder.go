@@ -111,6 +111,8 @@ type Writer struct {
 	wanted    func(name string) bool // selects the families whose samples are returned; may be nil
 	collect   bool                   // the samples of the current family are returned
 	collected []Sample
+	// isUnexported is true if the samples of the current family are not encoded.
+	isUnexported bool
 
 	samples  int              // in the text of the encoder
 	reusable map[uint64]chunk // by the hash of their text
@@ -131,6 +133,13 @@ func (w *Writer) Begin(f *Family) {
 	w.family = f
 	w.format = newLineFormat(f, w.cluster, w.labels)
 	w.collect = w.wanted != nil && w.wanted(f.Name)
+	w.isUnexported = false
+}
+
+// BeginUnexported starts a family whose samples are returned if they are wanted, but are not part of a scrape.
+func (w *Writer) BeginUnexported(f *Family) {
+	w.Begin(f)
+	w.isUnexported = true
 }
 
 // AddLabels adds labels to the following samples of the family, in place of those that it was last called with. They
@@ -152,14 +161,17 @@ func (w *Writer) Int(v int64, labelValues ...string) {
 // number is wrong. Unknown values should be omitted by the caller, not written as NaN.
 func (w *Writer) Float(v float64, labelValues ...string) {
 	w.check(labelValues)
+	if w.collect {
+		w.keep(v, labelValues)
+	}
+	if w.isUnexported {
+		return
+	}
 	text := w.format.appendSeries(w.encoder.text, labelValues)
 	w.encoder.text = append(appendFloat(text, v), '\n')
 	w.samples++
 	if w.samples == batchSize || len(w.encoder.text) > maxBatchText {
 		w.flush()
-	}
-	if w.collect {
-		w.keep(v, labelValues)
 	}
 }
 
@@ -180,6 +192,9 @@ func BoolValue(b bool) float64 {
 // smaller ones; the last bucket has no limit.
 func (w *Writer) Histogram(limits []float64, counts []int, sum float64, labelValues ...string) {
 	w.check(labelValues)
+	if w.isUnexported {
+		return
+	}
 	series := string(w.format.appendSeries(nil, labelValues))
 	labels := strings.TrimSuffix(strings.TrimPrefix(series, w.family.Name), "} ")
 	var text []byte

@@ -36,7 +36,7 @@ func run(t *testing.T, args ...string) (code int, stdout, stderr string) {
 
 func writeConfig(t *testing.T, path, content string) {
 	t.Helper()
-	must(t, os.WriteFile(path, []byte(content), 0o600))
+	must(t, os.WriteFile(path, []byte(withPartitionKey(content)), 0o600))
 }
 
 // tempFile writes a new file and returns its path.

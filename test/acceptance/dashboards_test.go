@@ -24,7 +24,7 @@ import (
 )
 
 // TestDashboards runs every query of the dashboards in a Prometheus server, with one value and
-// with all values of each variable, and with and without per-partition series.
+// with all values of each variable, by default and with per-partition series.
 func TestDashboards(t *testing.T) {
 	t.Parallel()
 	c := startBusyCluster(t, map[string]string{"broker.rack": "r1"}, [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}})
@@ -35,16 +35,21 @@ func TestDashboards(t *testing.T) {
 
 func checkDashboards(t *testing.T, zooKeeper string, perPartition bool) {
 	t.Helper()
+	setting := ""
+	if perPartition {
+		setting = "true"
+	}
 	file := tempFile(t, fmt.Sprintf(`clusters:
   - name: c
     zookeeper: {servers: [%s]}
     poll: `+pollConfig+`
-    metrics: {per_partition: %t}
+    metrics: {per_partition: %s}
     rebalance: {mode: dry_run, settle: 1s}
     probe: {enabled: true}
     owners: [{name: team, groups: readers, topics: test}]
     topics: {objectives: [{match: test, max_silence: 1h}]}
-`, zooKeeper, perPartition))
+web: {external_url: "http://127.0.0.1:9308"}
+`, zooKeeper, setting))
 	p := start(t, "--config.file="+file)
 	p.waitForMetrics("the group is followed", time.Minute, statusOf("readers", "ok"), `kafka_consumergroup_members{consumergroup="readers"} 1`)
 	rules, recorded := compatRules(t)
@@ -73,9 +78,8 @@ func checkDashboards(t *testing.T, zooKeeper string, perPartition bool) {
 // dashboards/ checks their results.
 var needsMntr = regexp.MustCompile(`zk_sum_fsynctime|zk_connection_rejected`)
 
-// needsPartitions matches the names of the panels and recorded series that are about single partitions.
-var needsPartitions = regexp.MustCompile(`^evenkeel-topics.json/Partitions/|^evenkeel-groups.json/Lag by partition/|` +
-	`^(burrow|kafka-lag-exporter|kminion)/.*_partition_|/burrow_kafka_consumer_current_offset$|` +
+// needsPartitions matches the names of the recorded series that are about single partitions.
+var needsPartitions = regexp.MustCompile(`^(burrow|kafka-lag-exporter|kminion)/.*_partition_|/burrow_kafka_consumer_current_offset$|` +
 	`/kafka_consumergroup_group_(lag|lag_seconds|max_lag|offset)$`)
 
 // compatRules returns files with the recording rules for dashboards of other exporters, and a query for each

@@ -50,7 +50,7 @@ func TestPeakMemory(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			w := largeWorld(c.groups)
 			fake := newCluster(t, loopback, w)
-			text := "clusters:\n  - name: large\n    poll: {interval: 5s, timeout: 5s}\n    kafka: {brokers: [" + fake.brokerServer[0].addr + "]}\n"
+			text := "clusters:\n  - name: large\n    poll: {interval: 5s, timeout: 5s}\n    metrics: {per_partition: true}\n    kafka: {brokers: [" + fake.brokerServer[0].addr + "]}\n"
 			for i := range 3 {
 				if c.responses > 0 {
 					s := newFakeServer(t, loopback, func(conn net.Conn) { fake.serveLarge(conn, c.responses) })

@@ -68,7 +68,8 @@ func measureFootprint(ctx context.Context, binary, parent string, partitions, gr
 	if err != nil {
 		return footprint{}, err
 	}
-	e, err := start(ctx, binary, dir, s, "--log.level=warn")
+	// The default differs between releases, and both must export the same series.
+	e, err := start(ctx, binary, dir, s, "--log.level=warn", "--metrics.per-partition")
 	if err != nil {
 		return footprint{}, err
 	}

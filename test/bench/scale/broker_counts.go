@@ -80,7 +80,7 @@ func startContender(ctx context.Context, binary, parent string, partitions, grou
 	if err != nil {
 		return nil, err
 	}
-	e, err := start(ctx, binary, dir, s, "--no-metrics.per-partition", "--log.level=error")
+	e, err := start(ctx, binary, dir, s, "--log.level=error")
 	if err != nil {
 		return nil, errors.Join(err, s.close())
 	}
