@@ -53,7 +53,7 @@ func (o *options) prepareServer(cfg *config.Config, log *slog.Logger) (listen fu
 		return nil, err
 	}
 	if err := web.Validate(*o.web.WebConfigFile); err != nil {
-		return nil, fmt.Errorf("--web.config.file: %w", err)
+		return nil, fmt.Errorf("--web.config.file: %w", config.WithoutSecrets(err))
 	}
 	if err := o.checkListenAddresses(); err != nil {
 		return nil, fmt.Errorf("--web.listen-address: %w", err)

@@ -142,8 +142,8 @@ func (k *kafkaExporter) translate() []config.Flag {
 	}
 	// The charts of kafka_exporter always name these files. It ignores them if neither exists.
 	if isMissing(k.flag("tls.cert-file").Text) && isMissing(k.flag("tls.key-file").Text) {
-		if path := k.flag("tls.cert-file").Text; path != "" {
-			slog.Warn("The client certificate does not exist: connecting without one", "path", path)
+		if k.flag("tls.cert-file").Text != "" {
+			slog.Warn("The client certificate does not exist: connecting without one", "flag", "--tls.cert-file")
 		}
 		k.clear("tls.cert-file")
 		k.clear("tls.key-file")
@@ -276,12 +276,12 @@ func (k *kafkaExporter) listen(flags *web.FlagConfig, log *slog.Logger) (func(*h
 	} else {
 		files.ClientCAs = ""
 	}
-	config, err := web.ConfigToTLSConfig(&files)
+	serverTLS, err := web.ConfigToTLSConfig(&files)
 	if err != nil {
-		return nil, fmt.Errorf("--server.tls.enabled: %w", err)
+		return nil, fmt.Errorf("--server.tls.enabled: %w", config.WithoutSecrets(err))
 	}
 	return func(server *http.Server) error {
-		server.TLSConfig = config
+		server.TLSConfig = serverTLS
 		return serveTLS(server, *flags.WebListenAddresses, log)
 	}, nil
 }

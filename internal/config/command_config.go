@@ -69,6 +69,10 @@ func (s *source) applyCommandConfig(c *Cluster, path string) (warnings []error, 
 		return nil, nil
 	}
 	fileKey := path + ".command_config"
+	// Until the file is found, its name may be the properties themselves.
+	if err := validFile(fileKey, k.CommandConfig); err != nil {
+		return nil, errorAt(fileKey, "must be the path of a properties file, not its content; %w", errors.Unwrap(err))
+	}
 	t, err := translateFile(k)
 	if err != nil {
 		return nil, errorAt(fileKey, "%s: %w", k.CommandConfig, err)
@@ -141,9 +145,6 @@ func hasValue(k *Kafka, one setting) bool {
 }
 
 func translateFile(k *Kafka) (*translation, error) {
-	if err := validFile("", k.CommandConfig); err != nil {
-		return nil, errors.Unwrap(err)
-	}
 	data, err := readEncoded(k.CommandConfig, charmap.ISO8859_1)
 	if err != nil {
 		return nil, err

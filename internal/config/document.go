@@ -110,7 +110,7 @@ func explainSyntax(name string, data []byte, err error) error {
 	if strings.Contains(err.Error(), "unknown anchor") {
 		err = errors.New("a value that begins with * refers to an anchor, and there is none of this name above; quote the value if it is not a reference")
 	}
-	return fmt.Errorf("%s: %s", name, strings.Join(strings.Fields(err.Error()), " "))
+	return fmt.Errorf("%s: %s", name, strings.Join(strings.Fields(WithoutSecrets(err).Error()), " "))
 }
 
 var curlyQuoted = regexp.MustCompile(`^[“”„‘’‚][^“”„‘’‚]*[“”‘’]$`)

@@ -3,6 +3,8 @@ package config
 import (
 	"cmp"
 	"context"
+	"errors"
+	"io/fs"
 	"net/http"
 	"strings"
 
@@ -49,5 +51,9 @@ type secretFiles struct{}
 // Fetch implements promconfig.SecretManager.
 func (secretFiles) Fetch(_ context.Context, file string) (string, error) {
 	data, err := ReadFile(file)
+	// The name may be the secret itself, and the client says which of its files this is.
+	if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
+		err = pathErr.Err
+	}
 	return strings.TrimSpace(string(data)), err
 }
