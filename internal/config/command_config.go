@@ -16,7 +16,8 @@ import (
 	"golang.org/x/text/encoding/charmap"
 )
 
-// This file translates the client.properties of Kafka's tools into keys below kafka.
+// This file translates the client.properties of Kafka's tools into keys below kafka. command_config_tls.go has the
+// TLS properties, and librdkafka.go the logins of librdkafka's clients.
 
 const (
 	protocolProperty = "security.protocol"
@@ -24,18 +25,6 @@ const (
 	handlerProperty  = "sasl.login.callback.handler.class"
 	iamHandler       = "software.amazon.msk.auth.iam.IAMOAuthBearerLoginCallbackHandler"
 )
-
-// tlsProperties contains the key below kafka.tls for each property.
-var tlsProperties = map[string]string{
-	"ssl.truststore.location":        "ca_file",
-	"ssl.truststore.password":        "ca_password",
-	"ssl.truststore.certificates":    "ca",
-	"ssl.keystore.location":          "cert_file",
-	"ssl.keystore.password":          "cert_password",
-	"ssl.keystore.certificate.chain": "cert",
-	"ssl.keystore.key":               "key",
-	"ssl.key.password":               "key_password",
-}
 
 // tokenHandlers are the classes that get tokens as evenkeel does: those of Kafka and of Strimzi.
 var tokenHandlers = []string{"OAuthBearerLoginCallbackHandler", "JaasClientOauthLoginCallbackHandler"}
@@ -186,8 +175,19 @@ func (t *translation) first(names ...string) (property, text string) {
 	return names[0] + " in " + jaasProperty, ""
 }
 
+// firstProperty returns the first of some properties that has a value, or the name of the first.
+func (t *translation) firstProperty(names ...string) (property, text string) {
+	for _, name := range names {
+		if text := t.properties[name]; text != "" {
+			return name, text
+		}
+	}
+	return names[0], ""
+}
+
 func (t *translation) translate() error {
-	t.set("brokers", "bootstrap.servers", withoutRepetitions(t.properties["bootstrap.servers"]))
+	property, brokers := t.firstProperty("bootstrap.servers", "metadata.broker.list")
+	t.set("brokers", property, withoutRepetitions(brokers))
 	protocol := strings.ToUpper(t.properties[protocolProperty])
 	if !slices.Contains([]string{"", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, protocol) {
 		return errors.New(protocolProperty + ": must be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL; a # after a value does not start a comment")
@@ -198,7 +198,9 @@ func (t *translation) translate() error {
 		t.set("tls.enabled", protocolProperty, fmt.Sprint(hasTLS))
 	}
 	if hasTLS {
-		t.translateTLS()
+		if err := t.translateTLS(); err != nil {
+			return err
+		}
 	}
 	if hasLogin {
 		return t.translateLogin()
@@ -206,7 +208,7 @@ func (t *translation) translate() error {
 	if protocol != "" && t.kafka.SASL.Mechanism != "" {
 		return errors.New(protocolProperty + ": does not use SASL, but kafka.sasl.mechanism is set; remove one of the two")
 	}
-	for _, property := range []string{jaasProperty, "ssl.truststore.location", "ssl.keystore.location"} {
+	for _, property := range []string{jaasProperty, "sasl.username", "ssl.truststore.location", "ssl.ca.location", "ssl.keystore.location", "ssl.key.location"} {
 		if t.properties[property] != "" && protocol == "" {
 			t.warnings = append(t.warnings, property+" has no effect without "+protocolProperty)
 		}
@@ -226,30 +228,17 @@ func withoutRepetitions(list string) string {
 	return strings.Join(elements, ",")
 }
 
-func (t *translation) translateTLS() {
-	for _, property := range slices.Sorted(maps.Keys(tlsProperties)) {
-		t.set("tls."+tlsProperties[property], property, t.properties[property])
-	}
-	t.set("tls.key_file", "the key in ssl.keystore.location or ssl.keystore.key", "")
-	const identification = "ssl.endpoint.identification.algorithm"
-	if algorithm, isSet := t.properties[identification]; isSet {
-		t.set("tls.skip_name_check", identification, fmt.Sprint(algorithm == ""))
-	}
-}
-
 func (t *translation) translateLogin() (err error) {
-	mechanism := strings.ToUpper(cmp.Or(t.properties["sasl.mechanism"], string(GSSAPI)))
+	property, mechanism := t.firstProperty("sasl.mechanism", "sasl.mechanisms")
+	mechanism = strings.ToUpper(cmp.Or(mechanism, string(GSSAPI)))
 	// Other vendors use the same name in their own package. Shaded jars add a prefix.
 	if strings.HasSuffix(t.properties[handlerProperty], iamHandler) {
 		mechanism = string(AWSMSKIAM)
 	}
-	t.set("sasl.mechanism", "sasl.mechanism", mechanism)
+	t.set("sasl.mechanism", property, mechanism)
 	t.copyFirst("sasl.kerberos.service_name", "sasl.kerberos.service.name")
 	if t.properties[jaasProperty] == "" {
-		if len(given(t.kafka.SASL, "username", "oauth", "aws")) > 0 {
-			return nil
-		}
-		return errors.New(jaasProperty + ": required; evenkeel does not read the file in java.security.auth.login.config")
+		return t.translateLibrdkafkaLogin(Mechanism(mechanism))
 	}
 	if strings.HasPrefix(t.properties[jaasProperty], "${") {
 		return fmt.Errorf("%s: %w", jaasProperty, errProviders)
@@ -264,7 +253,7 @@ func (t *translation) translateLogin() (err error) {
 	case name == "OAuthBearerLoginModule" && mechanism == string(OAuthBearer):
 		return t.translateOAuth()
 	case name == "Krb5LoginModule" && mechanism == string(GSSAPI):
-		return t.translateKerberos()
+		return t.translateKerberos("keyTab", "principal")
 	case !slices.Contains([]string{"PlainLoginModule", "ScramLoginModule", "Krb5LoginModule", "OAuthBearerLoginModule"}, name):
 		return fmt.Errorf("%s: evenkeel does not know the login module %s; it knows those for PLAIN, SCRAM, Kerberos, OAUTHBEARER and MSK's IAM",
 			jaasProperty, t.module.class)
@@ -296,13 +285,13 @@ func (t *translation) refuse(options ...string) error {
 // keytabPrefix matches what Java removes from the name of a keytab.
 var keytabPrefix = regexp.MustCompile(`^(?i:file):(//)?`)
 
-func (t *translation) translateKerberos() error {
-	property, keytab := t.first("keyTab")
+func (t *translation) translateKerberos(keytabName, principalName string) error {
+	property, keytab := t.first(keytabName)
 	t.set("sasl.kerberos.keytab_file", property, keytabPrefix.ReplaceAllString(keytab, ""))
 	if keytab == "" && len(given(t.kafka.SASL, "password", "password_file", "kerberos.keytab_file")) == 0 {
-		return errors.New(jaasProperty + ": needs keyTab and principal; evenkeel cannot use a ticket cache")
+		return errors.New(property + ": required, because evenkeel cannot use a ticket cache")
 	}
-	property, principal := t.first("principal")
+	property, principal := t.first(principalName)
 	user, realm, _ := strings.Cut(principal, "@")
 	t.set("sasl.username", property, user)
 	t.set("sasl.kerberos.realm", property, realm)
@@ -367,17 +356,24 @@ func (t *translation) translateOAuth() error {
 		return nil
 	}
 	t.set("sasl.oauth.token_url", property, endpoint)
-	if strings.HasPrefix(endpoint, "http:") {
+	switch caProperty, ca := t.firstProperty("https.ca.location"); {
+	case strings.HasPrefix(endpoint, "http:"):
 		t.set("sasl.oauth.allow_http", property, "true")
-	} else {
+	case ca != "" && ca != systemCAs:
+		t.set("sasl.oauth.ca_file", caProperty, ca)
+	default:
 		t.copyEndpointTLS("sasl.oauth.ca_file", "ssl.truststore.location")
 		t.copyEndpointTLS("sasl.oauth.ca_password", "ssl.truststore.password")
 	}
-	t.copyFirst("sasl.oauth.client_id", "sasl.oauthbearer.client.credentials.client.id", "clientId", "oauth.client.id")
-	secret := t.copyFirst("sasl.oauth.client_secret", "sasl.oauthbearer.client.credentials.client.secret", "clientSecret", "oauth.client.secret")
+	t.copyFirst("sasl.oauth.client_id", "sasl.oauthbearer.client.credentials.client.id", "clientId", "oauth.client.id", "sasl.oauthbearer.client.id")
+	secret := t.copyFirst("sasl.oauth.client_secret",
+		"sasl.oauthbearer.client.credentials.client.secret", "clientSecret", "oauth.client.secret", "sasl.oauthbearer.client.secret")
 	hasSecret := secret != "" || len(given(t.kafka.SASL.OAuth, "client_secret", "client_secret_file")) > 0
 	if !hasSecret && slices.ContainsFunc(t.names(), assertionName.MatchString) {
 		return errors.New("client assertions are not supported; use a client secret, or " + useTokenFile)
+	}
+	if t.properties["https.ca.pem"] != "" {
+		return errors.New("https.ca.pem: not supported; put the certificates in a file, and name it in https.ca.location")
 	}
 	t.warn("oauth.client.credentials.grant.type", "evenkeel always sends client_credentials")
 	t.warn("oauth.ssl.endpoint.identification.algorithm", "evenkeel always checks the name of the token endpoint")

@@ -37,6 +37,9 @@ type TLS struct {
 	ServerName         string `yaml:"server_name"`     // name in the certificate; "": the host
 	SkipNameCheck      bool   `yaml:"skip_name_check"` // accept any name in a certificate that the CA has signed
 	InsecureSkipVerify bool   `yaml:"insecure_skip_verify"`
+
+	// RequireTLS13 is true if a properties file enables no older version.
+	RequireTLS13 bool `yaml:"-" digest:"omitzero"`
 }
 
 // storeKeys are the keys that Prometheus' HTTP client does not get.

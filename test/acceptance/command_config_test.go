@@ -69,7 +69,36 @@ func TestCommandConfig(t *testing.T) {
 			}
 		})
 	}
+	testLibrdkafka(t, c, dir)
 	testReplacedStore(t, c, dir)
+}
+
+// testLibrdkafka logs in with the properties of librdkafka's clients, which Kafka's tools cannot read.
+func testLibrdkafka(t *testing.T, c *testbed.Cluster, dir string) {
+	ca := "ssl.ca.location=" + c.PKI().CAFile + "\n"
+	const scram = "security.protocol=sasl_ssl\nsasl.mechanisms=SCRAM-SHA-512\nsasl.username=alice\n" + `sasl.password=a "pass\word" #ä` + "\n"
+	const certificate = "security.protocol=ssl\nssl.key.password=secret\n"
+	for name, login := range map[string]struct {
+		listener   string
+		properties string
+		isAccepted bool
+	}{
+		"SCRAM":                {"SCRAM", scram + ca, true},
+		"TLS 1.3":              {"SCRAM", scram + ca + "ssl.enabled.protocols=TLSv1.3", true},
+		"unknown CA":           {"SCRAM", scram, false},
+		"without verification": {"SCRAM", scram + "enable.ssl.certificate.verification=false", true},
+		"files":                {"CERTS", certificate + ca + "ssl.certificate.location=" + dir + "/client.crt\nssl.key.location=" + dir + "/client.key", true},
+		"key store":            {"CERTS", certificate + ca + "ssl.keystore.location=" + dir + "/client.p12\nssl.keystore.password=secret", true},
+		"PEM": {"CERTS", certificate + inline(t, "ssl.ca.pem", c.PKI().CAFile) +
+			inline(t, "ssl.certificate.pem", dir+"/client.crt") + inline(t, "ssl.key.pem", dir+"/client.key"), true},
+	} {
+		t.Run("librdkafka/"+name, func(t *testing.T) {
+			file := tempFile(t, "metadata.broker.list="+c.Listener(login.listener)[0]+"\n"+login.properties)
+			if status, out, errs := run(t, "check", "--command-config="+file); (status == 0) != login.isAccepted {
+				t.Errorf("status %d\n%s%s", status, out, errs)
+			}
+		})
+	}
 }
 
 // testReplacedStore starts with a store that the broker does not trust.

@@ -67,6 +67,9 @@ func ClientTLS(c config.TLS) (*tls.Config, error) {
 		return nil, &Error{Err: fmt.Errorf("load TLS files %s: %w", strings.Join(files, ", "), err)}
 	}
 	conf := &tls.Config{RootCAs: roots, ServerName: c.ServerName, InsecureSkipVerify: c.InsecureSkipVerify, MinVersion: tls.VersionTLS12}
+	if c.RequireTLS13 {
+		conf.MinVersion = tls.VersionTLS13
+	}
 	if len(pairs) > 0 {
 		// If the server names none of their authorities, its answer to the first says more than that to no certificate.
 		conf.GetClientCertificate = func(request *tls.CertificateRequestInfo) (*tls.Certificate, error) {
