@@ -108,7 +108,7 @@ func compatRules(t *testing.T) (files []string, queries map[string]string) {
 // needsProblemOrTLS reports whether a query has no result for a healthy cluster without TLS. Prometheus only has to
 // accept it here. The tests in dashboards/ and test/pictures check its results.
 func needsProblemOrTLS(expr string) bool {
-	const onlyEvents = `min_over_time\(kafka_problem_|kafka_maintenance_|^topk\(5|^bottomk\(20|_stalls_total`
+	const onlyEvents = `min_over_time\(kafka_problem_|kafka_maintenance_|_reassignment_remaining_|^topk\(5|^bottomk\(20|_stalls_total`
 	const ignoredLag = `kafka_consumergroup_lag_ignored\{job|and ignoring \(reason\)`
 	return regexp.MustCompile(onlyEvents + "|" + ignoredLag + "|_certificate_expiry_").MatchString(expr)
 }
