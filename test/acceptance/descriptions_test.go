@@ -75,7 +75,7 @@ alerts:
 
 	p.waitForMetrics("the group commits", 2*time.Minute, `kafka_consumergroup_current_offset_sum{consumergroup="billing",topic="orders"} >100`)
 	must(t, consumer.Stop())
-	expect("billing", "no members", "messages are waiting", "restart its consumers")
+	expect("billing", "no members", " waiting", "restart its consumers")
 	if message, err := own.find([]string{"is behind on topic"}); err == nil {
 		t.Errorf("the recipe fires below its threshold: %s", message)
 	}

@@ -131,8 +131,8 @@ web: {external_url: "http://%s/"}
 	links := regexp.MustCompile(`_url:(http://\S+?)[ \]]`)
 	for way, in := range map[string]*inbox{"evenkeel": own, "Prometheus": ofPrometheus} {
 		for _, texts := range [][]string{
-			{"/alertmanager", "KafkaBrokerDown", "env:production", "reason:it is not registered", "action:Start broker 2", "under-replicated (clicks-"},
-			{"/alertmanager", "KafkaConsumerGroupLagging", "env:production", "reason:partitions orders-0", "action:Read the consumers", "messages are waiting"},
+			{"/alertmanager", "KafkaBrokerDown", "env:production", "Why: it is not registered", "Do: Start broker 2", "under-replicated (clicks-"},
+			{"/alertmanager", "KafkaConsumerGroupLagging", "env:production", "Why: partitions orders-0", "Do: Read the consumers", " waiting"},
 			{"/kafka", "Broker 2 (", "Why: it is not registered", "Do: Start broker 2", "/clusters/prod/brokers/2|"},
 			{"/kafka", "Topic clicks is not receiving messages", "/clusters/prod/topics/clicks|"},
 			{"/kafka", "Topic orders.DLT received ", "unexpected message"},
