@@ -6,6 +6,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/evenkeel/evenkeel/collectors/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
@@ -17,7 +18,7 @@ func pollerWith(t *testing.T, f *fakeCluster, keys string) *Poller {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return newPoller(cfg.Clusters[0], Memory{}, f, registryOf{f}, f, slog.New(slog.DiscardHandler))
+	return newPoller(cfg.Clusters[0], analysis.Memory{}, f, registryOf{f}, f, slog.New(slog.DiscardHandler))
 }
 
 // wantNotices checks the subjects of the problems of a kind, and that they are only notices.

@@ -18,6 +18,7 @@ import (
 	"github.com/prometheus/exporter-toolkit/web"
 
 	"github.com/evenkeel/evenkeel/alerts"
+	"github.com/evenkeel/evenkeel/collectors/analysis"
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/alerting"
 	"github.com/evenkeel/evenkeel/exporter/state"
@@ -105,7 +106,7 @@ func checkStart(cfg *config.Config) error {
 		}
 	}
 	for _, c := range cfg.Clusters {
-		reader, err := poll.NewReader(c, poll.Memory{}, quiet)
+		reader, err := poll.NewReader(c, analysis.Memory{}, quiet)
 		if err != nil {
 			return fmt.Errorf("cluster %s: %w", c.Name, err)
 		}
