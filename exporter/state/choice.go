@@ -1,7 +1,6 @@
 package state
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -81,21 +80,21 @@ func readCandidate(path string, log *slog.Logger) candidate {
 }
 
 // chooseDefault returns the default state file of a server. A server adopts a file where it is, so that a rollback finds
-// it there. It never chooses one with another server's cluster, which it would delete. The second result contains the
-// files that it has passed over.
-func chooseDefault(cfg *config.Config, log *slog.Logger) (chosen candidate, others []candidate) {
+// it there. It never chooses one with another server's cluster, which it would delete.
+func chooseDefault(cfg *config.Config, log *slog.Logger) candidate {
+	var all []candidate
 	for _, path := range DefaultFiles(cfg.StateFile) {
 		port := defaultNames.FindStringSubmatch(filepath.Base(path))[1]
 		if port == "" || port == cfg.ListenPort() {
-			others = append(others, readCandidate(path, log))
+			all = append(all, readCandidate(path, log))
 		}
 	}
 	for _, fits := range []func(candidate, *config.Config) bool{isOwn, isOwnWithoutClusters, isOfFormerAddress, isUnclaimed} {
-		if i := slices.IndexFunc(others, func(c candidate) bool { return fits(c, cfg) }); i >= 0 {
-			return others[i], nil
+		if i := slices.IndexFunc(all, func(c candidate) bool { return fits(c, cfg) }); i >= 0 {
+			return all[i]
 		}
 	}
-	return readCandidate(unusedPath(cfg), log), others
+	return readCandidate(unusedPath(cfg), log)
 }
 
 // isOwn reports whether this server has written the file, perhaps with other names for its clusters.
@@ -139,18 +138,30 @@ func isUnclaimed(c candidate, cfg *config.Config) bool {
 	return len(c.clusters) == 0 && c.owner == "" && !c.isInUse
 }
 
-// ordersOfFormerAddresses returns the clusters that have a pause or an exclusion in this file, with the same name and
-// listen address, but with other addresses. Nothing shows whether such a cluster has moved, or is another one.
-func (c candidate) ordersOfFormerAddresses(cfg *config.Config) (clusters []config.Cluster) {
-	if c.isInUse || cmp.Or(c.owner, config.DefaultListenAddress) != cfg.ListenAddress() {
-		return nil
-	}
-	for _, configured := range cfg.Clusters {
-		if saved := c.clusters[configured.Name]; saved.hasOrders() && !saved.isOf(configured) {
-			clusters = append(clusters, configured)
+// keepLaterOrders takes over the pauses and exclusions in files that were written after a time, because the server may
+// have had another port or other addresses since it last used its file. It returns the clusters for which only the name
+// and the listen address match. Nothing shows whether such a cluster has moved, or is another one.
+func (f *File) keepLaterOrders(cfg *config.Config, after time.Time) (unsure []config.Cluster) {
+	for _, path := range DefaultFiles(cfg.StateFile) {
+		if path == f.path || !lastWrite(path).After(after) {
+			continue
+		}
+		other := readCandidate(path, f.log)
+		if other.isInUse {
+			continue
+		}
+		for _, c := range cfg.Clusters {
+			saved := other.clusters[c.Name]
+			switch {
+			case !saved.hasOrders(), f.Cluster(c.Name).hasOrders():
+			case saved.isOf(c):
+				f.Update(c.Name, true, func(own *Cluster) { own.Rebalance.State = saved.Rebalance.State })
+			case other.owner == "", other.owner == cfg.ListenAddress():
+				unsure = append(unsure, c)
+			}
 		}
 	}
-	return clusters
+	return unsure
 }
 
 // unusedPath returns the path for a new default state file.

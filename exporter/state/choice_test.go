@@ -149,7 +149,8 @@ func TestAdoption(t *testing.T) {
 	}{
 		"upgrade on another port":    {server: ":9309 a=k1", file: defaultName, pause: "k1", note: "k1"},
 		"upgrade with a rename":      {server: ":9309 b=k1", file: defaultName, pause: "k1", note: "k1"},
-		"upgrade of another":         {server: ":9309 a=k2", file: "state-9309.json"},
+		"upgrade with new addresses": {server: ":9309 a=k2", file: "state-9309.json", pause: "lost"},
+		"upgrade of another":         {server: ":9309 b=k2", file: "state-9309.json"},
 		"new port":                   {server: ":9309 a=k1", hasOwner: true, file: defaultName, pause: "k1", note: "k1"},
 		"new port and name":          {server: ":9309 b=k1", hasOwner: true, file: "state-9309.json", pause: "k1"},
 		"replica":                    {server: ":9309 a=k1", hasOwner: true, isRunning: true, file: "state-9309.json", pause: "k1"},
@@ -224,5 +225,27 @@ func TestCommandReadsTheFileOfItsCluster(t *testing.T) {
 		if pause, note := f.marks("default"); pause != want || note != want {
 			t.Errorf("%s: got pause %q, note %q", broker, pause, note)
 		}
+	}
+}
+
+func TestPauseSurvivesChangeThatIsUndone(t *testing.T) {
+	for between, want := range map[string]string{":9310 a=k1": "k1", ":9309 a=k2": "lost", ":9310 a=k2": ""} {
+		dir := t.TempDir()
+		startServer(t, dir, ":9309 a=k1").stop()
+		if err := os.Chtimes(filepath.Join(dir, "state-9309.json"), time.Time{}, time.Now().Add(-time.Hour)); err != nil {
+			t.Fatal(err)
+		}
+		startServer(t, dir, between).mark().stop()
+		s := startServer(t, dir, ":9309 a=k1")
+		if pause, _ := s.marks("a"); pause != want {
+			t.Errorf("after %s: got pause %q, want %q", between, pause, want)
+		}
+		s.Update("a", true, func(c *Cluster) { c.Rebalance.State.Paused = nil })
+		s.stop()
+		s = startServer(t, dir, ":9309 a=k1")
+		if pause, _ := s.marks("a"); pause != "" {
+			t.Errorf("after %s: the pause %q is back after a resume", between, pause)
+		}
+		s.stop()
 	}
 }
