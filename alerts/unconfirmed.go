@@ -24,6 +24,7 @@ func unconfirmedRule() rulefmt.Rule {
 	names := strings.NewReplacer(
 		"$fired", `ALERTS_FOR_STATE{alert!="",failure!~"test-.*"}`,
 		"$started", "kafka_problem_start_timestamp_seconds",
+		"$tracking", "evenkeel_tracking_start_timestamp_seconds",
 		"$key", strings.Join(diagnosisKey, ", "),
 		"$hiders", strings.Join(hiders, "|"),
 	)
@@ -31,9 +32,13 @@ func unconfirmedRule() rulefmt.Rule {
 }
 
 // unconfirmedExpr relies on the value of ALERTS_FOR_STATE, which is the time at which the alert fired.
-const unconfirmedExpr = `# Nobody monitors the cluster.
-$fired and on ($on, kafka_cluster_id) ALERTS{alertname="EvenkeelAbsent"}
-or $fired and on ($on) ALERTS{alertname="EvenkeelAbsent",kafka_cluster_id=""}
+const unconfirmedExpr = `(
+  # The cluster is absent, or the shard that may have the group or topic.
+  $fired and on ($on, kafka_cluster_id) ALERTS{alertname="EvenkeelAbsent"}
+  or $fired and on ($on) ALERTS{alertname="EvenkeelAbsent",kafka_cluster_id=""}
+)
+unless on ($on, kafka_cluster_id) $tracking{shard=""}
+unless on ($on, kafka_cluster_id, consumergroup, topic) $tracking{shard="0"}
 # One replica fires the alert, and a new one is waiting for its delay.
 or $fired and on ($key) kafka_alert_firing
   and on ($key) ($started unless on (instance, $key) kafka_alert_firing)
@@ -45,21 +50,27 @@ or (
     label_replace(ALERTS_FOR_STATE{alertname="KafkaNewFailure"}, "alert", "$1", "failure", "([A-Za-z]+):.*") and on ($on, alert) $started
   )
   # The cluster or the group cannot be read.
-  or $fired and on ($on) $started{alert=~"$hiders"}
+  or $fired and on ($on, kafka_cluster_id) $started{alert=~"$hiders"}
+  or $fired and on ($on) ($started{alert=~"$hiders"} and on (instance, $on) evenkeel_cluster_known == 0)
   or $fired and on ($on, component) label_replace(evenkeel_collector_success{collector="lag"} == 0, "component", "consumers", "", "")
     unless on ($on, consumergroup) kafka_consumergroup_status{status!="unknown"} == 1
   # A group that stopped long ago looks unused.
   or $fired and on ($on, consumergroup) kafka_consumergroup_lag_ignored{reason=~"unused|undecided"}
+    unless ALERTS_FOR_STATE{alertname="KafkaConsumerGroupLostMessages"}
 )
-# The cases in parentheses do not apply if an instance was already tracking the alerts when this one fired.
+# These cases do not apply if an instance was already tracking the alerts when this one fired.
 unless $fired >= on ($on, kafka_cluster_id) group_left ()
-  max by ($on, kafka_cluster_id) (min by ($on, kafka_cluster_id, shard) (evenkeel_tracking_start_timestamp_seconds))`
+  max by ($on, kafka_cluster_id) (min by ($on, kafka_cluster_id, shard) ($tracking))`
 
-// orUnconfirmed continues an expression that selects a firing alert. Its labels leave out cluster, which the rule may set.
-func orUnconfirmed(a *alert.Alert) string {
-	subject := subjectLabel(a)
-	if a.Label == "failure" {
-		subject = ""
+// orUnconfirmed continues an expression that selects a firing alert. If the rule sets the cluster label, the metric
+// cannot have the same one.
+func orUnconfirmed(a *alert.Alert, ruleLabels map[string]string) string {
+	on := "kafka_cluster, kafka_cluster_id, failure"
+	if _, isSet := ruleLabels["cluster"]; !isSet {
+		on = "cluster, " + on
 	}
-	return fmt.Sprintf(" or on (kafka_cluster, kafka_cluster_id, failure%s) %s{alertname=%q}", subject, unconfirmedMetric, a.Name)
+	if a.Label != "failure" {
+		on += subjectLabel(a)
+	}
+	return fmt.Sprintf(" or on (%s) %s{alertname=%q}", on, unconfirmedMetric, a.Name)
 }

@@ -14,9 +14,13 @@ groups:
   rules:
   - record: evenkeel:alerts_unconfirmed
     expr: |-
-      # Nobody monitors the cluster.
-      ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, kafka_cluster_id) ALERTS{alertname="EvenkeelAbsent"}
-      or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster) ALERTS{alertname="EvenkeelAbsent",kafka_cluster_id=""}
+      (
+        # The cluster is absent, or the shard that may have the group or topic.
+        ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, kafka_cluster_id) ALERTS{alertname="EvenkeelAbsent"}
+        or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster) ALERTS{alertname="EvenkeelAbsent",kafka_cluster_id=""}
+      )
+      unless on (kafka_cluster, cluster, kafka_cluster_id) evenkeel_tracking_start_timestamp_seconds{shard=""}
+      unless on (kafka_cluster, cluster, kafka_cluster_id, consumergroup, topic) evenkeel_tracking_start_timestamp_seconds{shard="0"}
       # One replica fires the alert, and a new one is waiting for its delay.
       or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) kafka_alert_firing
         and on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) (kafka_problem_start_timestamp_seconds unless on (instance, alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) kafka_alert_firing)
@@ -28,17 +32,19 @@ groups:
           label_replace(ALERTS_FOR_STATE{alertname="KafkaNewFailure"}, "alert", "$1", "failure", "([A-Za-z]+):.*") and on (kafka_cluster, cluster, alert) kafka_problem_start_timestamp_seconds
         )
         # The cluster or the group cannot be read.
-        or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert=~"KafkaClusterUnreachable|ZooKeeperQuorumLost|KafkaStatusUnknown|KafkaNoController"}
+        or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, kafka_cluster_id) kafka_problem_start_timestamp_seconds{alert=~"KafkaClusterUnreachable|ZooKeeperQuorumLost|KafkaStatusUnknown|KafkaNoController"}
+        or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster) (kafka_problem_start_timestamp_seconds{alert=~"KafkaClusterUnreachable|ZooKeeperQuorumLost|KafkaStatusUnknown|KafkaNoController"} and on (instance, kafka_cluster, cluster) evenkeel_cluster_known == 0)
         or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, component) label_replace(evenkeel_collector_success{collector="lag"} == 0, "component", "consumers", "", "")
           unless on (kafka_cluster, cluster, consumergroup) kafka_consumergroup_status{status!="unknown"} == 1
         # A group that stopped long ago looks unused.
         or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, consumergroup) kafka_consumergroup_lag_ignored{reason=~"unused|undecided"}
+          unless ALERTS_FOR_STATE{alertname="KafkaConsumerGroupLostMessages"}
       )
-      # The cases in parentheses do not apply if an instance was already tracking the alerts when this one fired.
+      # These cases do not apply if an instance was already tracking the alerts when this one fired.
       unless ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} >= on (kafka_cluster, cluster, kafka_cluster_id) group_left ()
         max by (kafka_cluster, cluster, kafka_cluster_id) (min by (kafka_cluster, cluster, kafka_cluster_id, shard) (evenkeel_tracking_start_timestamp_seconds))
   - alert: KafkaMetadataLost
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMetadataLost"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaMetadataLost"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMetadataLost"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaMetadataLost"}
     keep_firing_for: 5m
     annotations: &diagnosis1
       description: |-
@@ -81,7 +87,7 @@ groups:
         and on (instance, kafka_cluster) kafka_cluster_health
         unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaClusterUnreachable"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-      ) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaClusterUnreachable"}
+      ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaClusterUnreachable"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: ZooKeeperQuorumLost
@@ -92,7 +98,7 @@ groups:
         and on (instance, kafka_cluster) kafka_cluster_health
         unless on (instance, kafka_cluster) kafka_alert_firing{alert="ZooKeeperQuorumLost"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-      ) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="ZooKeeperQuorumLost"}
+      ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="ZooKeeperQuorumLost"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaStatusUnknown
@@ -103,15 +109,15 @@ groups:
         and on (instance, kafka_cluster) kafka_cluster_health
         unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaStatusUnknown"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-      ) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaStatusUnknown"}
+      ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaStatusUnknown"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaOfflinePartitions
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaOfflinePartitions"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaOfflinePartitions"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaOfflinePartitions"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaOfflinePartitions"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaUnderMinISR
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderMinISR"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUnderMinISR"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderMinISR"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUnderMinISR"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaNoController
@@ -122,35 +128,35 @@ groups:
         and on (instance, kafka_cluster) kafka_cluster_health
         unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaNoController"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-      ) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaNoController"}
+      ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaNoController"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaMetadataOutdated
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMetadataOutdated"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaMetadataOutdated"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMetadataOutdated"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaMetadataOutdated"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaUncleanElection
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElection"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUncleanElection"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElection"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUncleanElection"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaManyBrokersDown
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaManyBrokersDown"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaManyBrokersDown"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaManyBrokersDown"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaManyBrokersDown"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: ZooKeeperMultipleLeaders
-    expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperMultipleLeaders"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="ZooKeeperMultipleLeaders"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperMultipleLeaders"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="ZooKeeperMultipleLeaders"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaNewFailure
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaNewFailure"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaNewFailure"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaNewFailure"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaNewFailure"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaClusterReplaced
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaClusterReplaced"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaClusterReplaced"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaClusterReplaced"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaClusterReplaced"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaBrokerDown
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerDown"}) or on (kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerDown"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerDown"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerDown"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaBrokerUnreachable
@@ -161,57 +167,57 @@ groups:
         and on (instance, kafka_cluster) kafka_cluster_health
         unless on (instance, kafka_cluster, broker) kafka_alert_firing{alert="KafkaBrokerUnreachable"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-      ) or on (kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerUnreachable"}
+      ) or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerUnreachable"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaBrokerAcceptsNothing
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerAcceptsNothing"}) or on (kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerAcceptsNothing"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerAcceptsNothing"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerAcceptsNothing"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaBrokerNotReady
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerNotReady"}) or on (kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerNotReady"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerNotReady"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerNotReady"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaLogDirOffline
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLogDirOffline"}) or on (kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaLogDirOffline"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLogDirOffline"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaLogDirOffline"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaDiskFilling
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaDiskFilling"}) or on (kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaDiskFilling"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaDiskFilling"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaDiskFilling"}
     keep_firing_for: 5m
     annotations: *diagnosis1
 - name: evenkeel-2
   rules:
   - alert: KafkaUnderReplicated
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderReplicated"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUnderReplicated"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderReplicated"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUnderReplicated"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaBrokerSlow
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerSlow"}) or on (kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerSlow"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerSlow"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerSlow"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaWritesSlow
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaWritesSlow"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaWritesSlow"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaWritesSlow"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaWritesSlow"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaISRFlapping
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaISRFlapping"}) or on (kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaISRFlapping"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaISRFlapping"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaISRFlapping"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaBrokerFlapping
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerFlapping"}) or on (kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerFlapping"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerFlapping"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerFlapping"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaControllerFlapping
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaControllerFlapping"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaControllerFlapping"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaControllerFlapping"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaControllerFlapping"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaLeadershipImbalanced
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLeadershipImbalanced"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaLeadershipImbalanced"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLeadershipImbalanced"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaLeadershipImbalanced"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaQuorumAtRisk
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaQuorumAtRisk"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaQuorumAtRisk"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaQuorumAtRisk"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaQuorumAtRisk"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: ZooKeeperQuorumAtRisk
@@ -222,77 +228,77 @@ groups:
         and on (instance, kafka_cluster) kafka_cluster_health
         unless on (instance, kafka_cluster) kafka_alert_firing{alert="ZooKeeperQuorumAtRisk"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-      ) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="ZooKeeperQuorumAtRisk"}
+      ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="ZooKeeperQuorumAtRisk"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaCertificateExpiring
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaCertificateExpiring"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaCertificateExpiring"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaCertificateExpiring"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaCertificateExpiring"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: ZooKeeperSlow
-    expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperSlow"}) or on (kafka_cluster, kafka_cluster_id, failure, zk_server) evenkeel:alerts_unconfirmed{alertname="ZooKeeperSlow"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperSlow"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure, zk_server) evenkeel:alerts_unconfirmed{alertname="ZooKeeperSlow"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaMigrationStalled
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMigrationStalled"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaMigrationStalled"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMigrationStalled"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaMigrationStalled"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaConsumerGroupLostMessages
-    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLostMessages"}, "owner", "$1", "kafka_owner", "(.+)")) or on (kafka_cluster, kafka_cluster_id, failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaConsumerGroupLostMessages"}
+    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLostMessages"}, "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id, failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaConsumerGroupLostMessages"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaConsumerGroupWillLoseMessages
-    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupWillLoseMessages"}, "owner", "$1", "kafka_owner", "(.+)")) or on (kafka_cluster, kafka_cluster_id, failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaConsumerGroupWillLoseMessages"}
+    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupWillLoseMessages"}, "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id, failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaConsumerGroupWillLoseMessages"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaConsumerGroupLagging
-    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLagging"}, "owner", "$1", "kafka_owner", "(.+)")) or on (kafka_cluster, kafka_cluster_id, failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaConsumerGroupLagging"}
+    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLagging"}, "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id, failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaConsumerGroupLagging"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaGroupMembersMissing
-    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaGroupMembersMissing"}, "owner", "$1", "kafka_owner", "(.+)")) or on (kafka_cluster, kafka_cluster_id, failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaGroupMembersMissing"}
+    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaGroupMembersMissing"}, "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id, failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaGroupMembersMissing"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaTopicSilent
-    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaTopicSilent"}, "owner", "$1", "kafka_owner", "(.+)")) or on (kafka_cluster, kafka_cluster_id, failure, topic) evenkeel:alerts_unconfirmed{alertname="KafkaTopicSilent"}
+    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaTopicSilent"}, "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id, failure, topic) evenkeel:alerts_unconfirmed{alertname="KafkaTopicSilent"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaTopicUnexpectedMessages
-    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaTopicUnexpectedMessages"}, "owner", "$1", "kafka_owner", "(.+)")) or on (kafka_cluster, kafka_cluster_id, failure, topic) evenkeel:alerts_unconfirmed{alertname="KafkaTopicUnexpectedMessages"}
+    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaTopicUnexpectedMessages"}, "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id, failure, topic) evenkeel:alerts_unconfirmed{alertname="KafkaTopicUnexpectedMessages"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaBrokerLossRisk
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerLossRisk"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerLossRisk"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerLossRisk"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerLossRisk"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaRackLossRisk
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaRackLossRisk"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaRackLossRisk"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaRackLossRisk"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaRackLossRisk"}
     keep_firing_for: 5m
     annotations: *diagnosis1
 - name: evenkeel-3
   rules:
   - alert: KafkaUncleanElectionRisk
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElectionRisk"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUncleanElectionRisk"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElectionRisk"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUncleanElectionRisk"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaLeftoverThrottleRisk
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLeftoverThrottleRisk"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaLeftoverThrottleRisk"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLeftoverThrottleRisk"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaLeftoverThrottleRisk"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaStalledReassignmentRisk
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaStalledReassignmentRisk"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaStalledReassignmentRisk"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaStalledReassignmentRisk"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaStalledReassignmentRisk"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaHangingTransactionRisk
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaHangingTransactionRisk"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaHangingTransactionRisk"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaHangingTransactionRisk"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaHangingTransactionRisk"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaInternalTopicRisk
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaInternalTopicRisk"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaInternalTopicRisk"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaInternalTopicRisk"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaInternalTopicRisk"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: EvenkeelElectionFailed
-    expr: min without (instance, pod) (kafka_alert_firing{alert="EvenkeelElectionFailed"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="EvenkeelElectionFailed"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="EvenkeelElectionFailed"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="EvenkeelElectionFailed"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: EvenkeelCollectorFailing
@@ -303,11 +309,11 @@ groups:
         and on (instance, kafka_cluster) kafka_cluster_health
         unless on (instance, kafka_cluster, collector) kafka_alert_firing{alert="EvenkeelCollectorFailing"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-      ) or on (kafka_cluster, kafka_cluster_id, failure, collector) evenkeel:alerts_unconfirmed{alertname="EvenkeelCollectorFailing"}
+      ) or on (cluster, kafka_cluster, kafka_cluster_id, failure, collector) evenkeel:alerts_unconfirmed{alertname="EvenkeelCollectorFailing"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: EvenkeelDegraded
-    expr: min without (instance, pod) (kafka_alert_firing{alert="EvenkeelDegraded"}) or on (kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="EvenkeelDegraded"}
+    expr: min without (instance, pod) (kafka_alert_firing{alert="EvenkeelDegraded"}) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="EvenkeelDegraded"}
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: EvenkeelAbsent
