@@ -192,6 +192,12 @@ func (t *translation) translate() error {
 	if !slices.Contains([]string{"", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, protocol) {
 		return errors.New(protocolProperty + ": must be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL; a # after a value does not start a comment")
 	}
+	for _, name := range t.names() {
+		// A misspelled security.protocol would leave the connection in plain text.
+		if strings.HasPrefix(name, "security.") && name != protocolProperty && name != "security.providers" {
+			return fmt.Errorf("%s: %w", name, errUnknownTLSProperty)
+		}
+	}
 	hasTLS := strings.HasSuffix(protocol, "SSL")
 	hasLogin := strings.HasPrefix(protocol, "SASL_")
 	if protocol != "" {
