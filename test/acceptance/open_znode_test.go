@@ -76,7 +76,7 @@ func TestOpenZnode(t *testing.T) {
 		for _, path := range []string{"/evenkeel", "/evenkeel/state"} {
 			acl, _, err := c.ZK().GetACL(c.Path(path))
 			if err != nil || len(acl) != 2 || acl[0].ID != "alice" || acl[1].Perms != zk.PermRead {
-				return fmt.Errorf("%s has the ACL %v: %v", path, acl, err)
+				return errors.Join(fmt.Errorf("%s has the ACL %v", path, acl), err)
 			}
 		}
 		return nil
