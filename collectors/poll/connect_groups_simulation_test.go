@@ -10,7 +10,7 @@ import (
 )
 
 func TestDeletedConnectGroupIsForgotten(t *testing.T) {
-	playWeek(t, "4.4", 5*time.Minute, func(w *week) {
+	playWeek(t, "4.4", time.Minute, func(w *week) {
 		g := w.AddGroup("connect-old")
 		g.Protocol = "connect"
 		w.expectAfter(2 * time.Hour)
