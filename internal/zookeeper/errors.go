@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"os"
 
 	"github.com/go-zookeeper/zk"
 
@@ -64,8 +65,9 @@ func Reason(err error) string {
 	}
 }
 
+// isTimeout reports whether err is a timeout. Of the failures of several servers, any one may be.
 func isTimeout(err error) bool {
-	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
+	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) || errors.Is(err, os.ErrDeadlineExceeded) {
 		return true
 	}
 	netErr, ok := errors.AsType[net.Error](err)
