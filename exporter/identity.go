@@ -69,7 +69,7 @@ func signature(watcher *watch.Watcher) string {
 }
 
 // sharingNote explains an error of [watch.Watcher.SharedStore]. It is only a failure, and only has the words "not shared",
-// if the instance was told to share its state.
+// if the instance is configured to share its state.
 func sharingNote(err error, sharesState bool) (note string, isFailure bool) {
 	const alone = "; stored on this instance only, which is fine for a single instance; "
 	switch {

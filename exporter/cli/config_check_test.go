@@ -69,7 +69,7 @@ func TestConfigCheckAgreesWithServer(t *testing.T) {
 	}
 }
 
-// startAndStop returns the exit status of a server that is told to stop as soon as it has started.
+// startAndStop returns the exit status of a server that is stopped as soon as it has started.
 func startAndStop(t *testing.T, args []string) int {
 	o := parsed(t, args...)
 	o.setConfigFile()

@@ -13,7 +13,7 @@ const (
 	DefaultListenAddress = ":" + DefaultPort
 )
 
-// ListenAddress returns the address that tells this server from the others on its host.
+// ListenAddress returns the address that distinguishes this server from the others on its host.
 func (c *Config) ListenAddress() string {
 	if len(c.Listeners.Addresses) == 0 {
 		return DefaultListenAddress
