@@ -13,7 +13,7 @@ import (
 // OpenError means that clients without a login may be able to change the state of a lock, but not Kafka's znodes.
 type OpenError struct {
 	Path string
-	// Exists is false if the first client that writes will choose the ACL. It is only set with a login.
+	// Exists is false if the first client that writes will choose the ACL.
 	Exists   bool
 	HasLogin bool
 }
@@ -51,7 +51,11 @@ func (l *Lock) checkACL(conn *client) (*OpenError, error) {
 	open := &OpenError{Path: l.path, HasLogin: l.session.opts.Auth != nil}
 	// Any client can create the lock first, and give it an ACL for a login of its own.
 	if !open.HasLogin {
-		return open, nil
+		open.Exists, _, err = conn.Exists(l.path)
+		if errors.Is(err, zk.ErrNoAuth) {
+			open.Exists, err = true, nil
+		}
+		return open, err
 	}
 	// Whoever may change the parent can replace the state.
 	for _, path := range []string{l.path, l.path + stateName} {
