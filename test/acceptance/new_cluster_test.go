@@ -82,8 +82,9 @@ func TestRecreatedCluster(t *testing.T) {
 
 		must(t, c.Recreate(t.Context()))
 		createUsedTopic(t, c, "orders")
-		usual.repeatUntilNotified(3*time.Minute, func() { time.Sleep(time.Second) }, "/alertmanager", "KafkaMetadataLost", "evenkeel accept --cluster=prod")
+		usual.repeatUntilNotified(3*time.Minute, func() { time.Sleep(time.Second) }, "/alertmanager", "KafkaMetadataLost", "Do NOT delete meta.properties")
 		must(t, usual.check(2, "lost its metadata"))
+		must(t, usual.check(2, "evenkeel accept --cluster=prod"))
 		must(t, disposable.check(0, ""))
 
 		createUsedTopic(t, c, "payments")
