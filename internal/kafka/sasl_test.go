@@ -252,7 +252,7 @@ func TestKerberosLogin(t *testing.T) {
 	for name, change := range map[string]func(*config.SASL){
 		"config_file " + garbage: func(c *config.SASL) { c.Kerberos.ConfigFile = garbage },
 		"keytab_file " + garbage: func(c *config.SASL) { c.Kerberos.KeytabFile = garbage },
-		"secret: open ": func(c *config.SASL) {
+		"secret: open": func(c *config.SASL) {
 			c.Kerberos.KeytabFile = ""
 			c.PasswordFile = "nothing"
 		},
