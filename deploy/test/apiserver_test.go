@@ -167,10 +167,10 @@ func (h helmBinary) testRules(t *testing.T) {
 	run(t, "kubectl", "apply", "--dry-run=server", "--filename="+tempFile(t, rendered))
 }
 
-// installedAlerts returns the name of each alerting rule in the Kubernetes cluster.
+// installedAlerts returns the name of each rule, including the recording rule, in the Kubernetes cluster.
 func installedAlerts(t *testing.T) []string {
 	t.Helper()
-	const names = "--output=jsonpath={.items[*].spec.groups[*].rules[*].alert}"
+	const names = "--output=jsonpath={.items[*].spec.groups[*].rules[*].alert} {.items[*].spec.groups[*].rules[*].record}"
 	return strings.Fields(run(t, "kubectl", "get", "prometheusrules", "--all-namespaces", names))
 }
 
