@@ -37,6 +37,9 @@ func TestAlertScenarios(t *testing.T) {
 		must(t, leader.Kill())
 		return func() { must(t, leader.Start(ctx)) }
 	})
+	// Broker 2 stops again within five minutes, which no override shortens, so its earlier failure continues.
+	usual := a.slow
+	a.slow = append(slices.Clone(usual), "KafkaBrokerDown/warning")
 	a.scenario("replica lagging", "KafkaUnderReplicated/warning", func(t *testing.T) func() {
 		throttle(t, a.c, "2", "1")
 		// The throttle applies neither to in-sync replicas nor to the first fetch, so write more
@@ -46,6 +49,7 @@ func TestAlertScenarios(t *testing.T) {
 		must(t, a.c.Broker(2).Start(ctx))
 		return func() { throttle(t, a.c, "2", "1000000000") }
 	})
+	a.slow = usual
 	a.scenario("imbalance left behind", "KafkaLeadershipImbalanced/warning", func(t *testing.T) func() {
 		return func() { // leadership has not been moved back to broker 2 since it was killed
 			code, out, errs := run(t, append([]string{"elect", "--yes", "--force"}, a.flags...)...)
@@ -78,7 +82,6 @@ func TestAlertScenarios(t *testing.T) {
 		}
 	})
 	// The thawed broker may not be in sync yet, and cannot join an ISR while ZooKeeper has no quorum.
-	usual := a.slow
 	a.slow = append(slices.Clone(usual), "KafkaUnderReplicated/warning")
 	a.testQuorumLost()
 	a.slow = usual
