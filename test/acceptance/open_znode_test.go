@@ -64,10 +64,10 @@ func TestOpenZnode(t *testing.T) {
 	awaitState("its own maintenance counts", true, true, 1)
 	expectExit(t, exitYes, own, "maintenance", "0", "--for=0s")
 
-	told := newConfig("")
-	second := start(t, "--config.file="+told, "--state.share")
+	sharing := newConfig("")
+	second := start(t, "--config.file="+sharing, "--state.share")
 	second.waitForMetrics("the cluster", time.Minute, "kafka_brokers 2")
-	snapshottest.Contains(t, expectExit(t, unshared, told, "exclude", "1", "--for=1h"), "not shared", advice)
+	snapshottest.Contains(t, expectExit(t, unshared, sharing, "exclude", "1", "--for=1h"), "not shared", advice)
 	second.stop()
 
 	configure(own, login)
