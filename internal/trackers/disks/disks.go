@@ -32,7 +32,7 @@ type knownContent struct {
 }
 
 // Saved are the sizes of the large topics on each disk, by broker, path of its first log directory, and topic.
-// It also has the sizes of cluster.SmallTopics, cluster.OtherFiles and usedSpace.
+// It also has the sizes of cluster.SmallTopics, cluster.OtherFiles, usedSpace and peaks.
 type Saved map[int32]map[string]map[string]logSizes
 
 const (
@@ -41,6 +41,9 @@ const (
 	minShare = 0.01
 	// usedSpace stands for everything on a disk. No topic can have this name.
 	usedSpace = "(used)"
+	// peaks stands for the used space before each large deletion of the last peakMemory.
+	peaks      = "(peaks)"
+	peakMemory = 6 * time.Hour
 	// onlyLogs marks a disk whose usedSpace lacks other files, because the broker does not report its free space.
 	onlyLogs = "(only logs)"
 	// sharedWith, followed by a path, is another log directory that seems to be on the disk.
@@ -261,12 +264,37 @@ func (r *diskReading) addSpace() {
 	disk.Full = fullByGrowth(disk, r.now)
 	r.known[r.key(usedSpace)] = knownContent{missing: r.missing}
 	soon := fullSoon(used, disk.Usable, r.missing, r.knownBefore[r.key(usedSpace)].missing)
-	if soon.IsZero() {
+	r.addPeak(used)
+	if soon.IsZero() || r.isSawTooth(used.last()) {
 		return
 	}
 	if disk.Full.IsZero() || soon.Before(disk.Full) {
 		disk.Full = soon
 	}
+}
+
+// addPeak keeps the recent peaks, and adds the previous reading if the free space has since risen by an eighth.
+func (r *diskReading) addPeak(used logSizes) {
+	all := slices.Clone(r.before[peaks].since(r.now.Add(-peakMemory)))
+	previous := used.recent(0, 2)[0]
+	if previous.bytes-used.last().bytes > (r.disk.Total-previous.bytes)/8 {
+		all = append(all, previous)
+	}
+	if len(all) > 0 {
+		r.sizes[peaks] = all
+	}
+}
+
+// isSawTooth reports whether the disk has twice been about as full as it is now, and has then been freed. Retention will
+// do that again. A single deletion may have been a person's.
+func (r *diskReading) isSawTooth(used logSize) bool {
+	similar := 0
+	for _, peak := range r.sizes[peaks] {
+		if used.bytes-peak.bytes < r.disk.Usable/4 {
+			similar++
+		}
+	}
+	return similar >= 2
 }
 
 // fullSoon returns when a disk will be full, if it has lost a fifth of its free space within a quarter of an hour, and

@@ -3,6 +3,7 @@ package disks
 import (
 	"flag"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -166,5 +167,77 @@ func TestOnlyANewPeakIsGrowthOnTheFirstDay(t *testing.T) {
 		if rate, _ := sizes.growth(false, nil); (rate > 0) != want {
 			t.Errorf("at %d GB after a peak of 80: got a rate of %v, want growth: %t", last, rate, want)
 		}
+	}
+}
+
+// sawTooth returns a disk that is up to 91 % full. Its topic gets 72 GB an hour, and all partitions roll together.
+func sawTooth(cycle time.Duration) simulatedDisk {
+	segment := 72 * cycle.Hours()
+	return simulatedDisk{
+		gigabytes: 300, installed: 6 * hour, days: 1,
+		logs:  logs{{rate: constant(72), retention: 2 * hour, segment: int64(segment * float64(gigabyte))}},
+		other: constant(0).withJump(0, 273-144-segment),
+	}
+}
+
+var retentionCycles = []time.Duration{8 * time.Minute, 12 * time.Minute, 15 * time.Minute, 20 * time.Minute, 40 * time.Minute, 90 * time.Minute}
+
+func TestSawToothIsNoGrowth(t *testing.T) {
+	for _, cycle := range retentionCycles {
+		disk := sawTooth(cycle)
+		got := disk.play(t)
+		learned := disk.installed + 2*cycle + 3*readingInterval
+		if got.full > 0 || slices.Max(append(got.warnings, 0)) > learned {
+			t.Errorf("a cycle of %s: full after %s, warnings after %s", cycle, got.full, got.warnings)
+		}
+	}
+}
+
+func TestGrowthBeneathSawTooth(t *testing.T) {
+	const from = 12 * hour
+	grows := func(gigabytes float64) func(*simulatedDisk) {
+		return func(d *simulatedDisk) { d.other = d.other.then(from, constant(gigabytes)) }
+	}
+	for name, c := range map[string]struct {
+		change func(*simulatedDisk)
+		lead   time.Duration
+	}{
+		"retention is stuck":       {func(d *simulatedDisk) { d.logs[0].stuck = from }, 12 * time.Minute},
+		"other files grow quickly": {grows(40), 8 * time.Minute},
+		"other files grow slowly":  {grows(3), hour},
+	} {
+		for _, cycle := range retentionCycles {
+			disk := sawTooth(cycle)
+			c.change(&disk)
+			got := disk.play(t)
+			isInTime := func(at time.Duration) bool { return at >= from && at <= got.full-c.lead }
+			if !slices.ContainsFunc(got.warnings, isInTime) {
+				t.Errorf("%s, a cycle of %s: full after %s, warnings after %s", name, cycle, got.full, got.warnings)
+			}
+		}
+	}
+}
+
+// TestEarlierPeaksHideNoGrowth ends each series with a rise that would fill a disk of 100 GB within an hour.
+func TestEarlierPeaksHideNoGrowth(t *testing.T) {
+	calm := slices.Repeat([]int64{60}, int(peakMemory/readingInterval))
+	for name, c := range map[string]struct {
+		gigabytes []int64
+		fills     bool
+	}{
+		"two deletions":       {[]int64{90, 60, 90, 60, 60, 70, 80}, false},
+		"one deletion":        {[]int64{90, 60, 60, 70, 80}, true},
+		"small deletions":     {[]int64{90, 89, 90, 89, 90, 60, 60, 70, 80}, true},
+		"above the peaks":     {[]int64{74, 60, 74, 60, 60, 70, 80}, true},
+		"deletions hours ago": {slices.Concat([]int64{90, 60, 90}, calm, []int64{70, 80}), true},
+	} {
+		disks := NewForecaster(nil)
+		var dirs []cluster.LogDir
+		for i, used := range c.gigabytes {
+			dirs = []cluster.LogDir{{Total: 100 * gigabyte, Usable: (100 - used) * gigabyte}}
+			disks.Observe(1, dirs, clustertest.T0.Add(time.Duration(i)*readingInterval), nil)
+			disks = restoredDisks(t, disks)
+		}
+		clustertest.Equal(t, name, !dirs[0].Full.IsZero(), c.fills)
 	}
 }
