@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
@@ -14,6 +15,10 @@ const (
 	maxGap = 5 * time.Second
 	// retryGap is the time from a poll that did not read everything to the next one.
 	retryGap = 5 * time.Second
+	// fencingGap is the time between two polls that look for the end of a broker's session.
+	fencingGap = time.Second
+	// fencingPeriod is how long after an event these polls continue. It exceeds the default session timeouts.
+	fencingPeriod = 20 * time.Second
 )
 
 // followUps are the delays of the polls after one that an event started. A ZooKeeper watch
@@ -37,6 +42,8 @@ type pollScheduler struct {
 	followUp int       // index of the next one; from len(followUps) on none is due
 	// failoverEnd is when partitions become critical unless they have a leader. It is zero if none is failing over.
 	failoverEnd time.Time
+	// awaitsFencing is true if only frequent polls can tell a crashed broker from a restarted proxy.
+	awaitsFencing bool
 }
 
 func newPollScheduler(interval time.Duration) *pollScheduler {
@@ -97,6 +104,9 @@ func (s *pollScheduler) next() (time.Time, cluster.Trigger) {
 	if !s.failoverEnd.IsZero() {
 		followUp(s.failoverEnd)
 	}
+	if s.awaitsFencing && s.ended.Sub(s.backoff.last) < fencingPeriod {
+		followUp(s.ended.Add(fencingGap))
+	}
 	if s.event != "" && earliest.Before(at) {
 		at = earliest
 		trigger = s.event
@@ -132,12 +142,27 @@ func (s *pollScheduler) end(trigger cluster.Trigger, settled, partial bool, wait
 	}
 }
 
-// awaitFailover schedules a poll for the end of a failover. The snapshot is nil if the poll has failed.
-func (s *pollScheduler) awaitFailover(snapshot *cluster.Snapshot) {
+// awaitController schedules polls for the end of a failover or of a session. The snapshot is nil if the poll has failed.
+func (s *pollScheduler) awaitController(snapshot *cluster.Snapshot) {
 	s.failoverEnd = time.Time{}
+	s.awaitsFencing = false
 	if snapshot != nil {
 		s.failoverEnd = cluster.FailoverEnd(snapshot)
+		s.awaitsFencing = slices.ContainsFunc(snapshot.Brokers, func(b cluster.Broker) bool { return mayRestartUnseen(snapshot, &b) })
 	}
+}
+
+// mayRestartUnseen reports whether a broker has closed its connection, and a restart would leave no trace except
+// the few seconds in which it is fenced.
+func mayRestartUnseen(s *cluster.Snapshot, b *cluster.Broker) bool {
+	if b.Probe.ClosedAt().IsZero() || !cluster.KnowsISRs(s) {
+		return false
+	}
+	if b.IsDown() || b.Registration == nil {
+		return false
+	}
+	// A restart would show in a new ZooKeeper session, or in the epoch of a partition that the broker leads.
+	return b.Registration.Session == 0 && s.Summary.Load(b.ID).Leaders == 0
 }
 
 // backoff doubles a gap while events keep coming. The zero value does not change it.

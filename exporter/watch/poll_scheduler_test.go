@@ -1,10 +1,12 @@
 package watch
 
 import (
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/test/util/clustertest"
 )
 
 // timeline runs a pollScheduler with a fake clock.
@@ -174,8 +176,42 @@ func TestPollAtEndOfFailover(t *testing.T) {
 	l.polls(0, cluster.TriggerInterval, 50*ms, false)
 	s := &cluster.Snapshot{}
 	cluster.SetFailoverEnd(s, zero.Add(10*time.Second))
-	l.p.awaitFailover(s)
+	l.p.awaitController(s)
 	l.polls(10*time.Second, cluster.TriggerFollowUp, 50*ms, false)
-	l.p.awaitFailover(nil)
+	l.p.awaitController(nil)
 	l.polls(70*time.Second, cluster.TriggerInterval, 50*ms, false)
+}
+
+func TestPollsUntilFollowerIsFenced(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*cluster.Broker, *cluster.Partition)
+		since  time.Duration
+		awaits bool
+	}{
+		"it has just closed its connection": {func(*cluster.Broker, *cluster.Partition) {}, 0, true},
+		"it has kept its session":           {func(*cluster.Broker, *cluster.Partition) {}, fencingPeriod, false},
+		"it has not closed its connection":  {func(b *cluster.Broker, _ *cluster.Partition) { b.Probe.Err = syscall.ETIMEDOUT }, 0, false},
+		"it is fenced":                      {func(b *cluster.Broker, _ *cluster.Partition) { b.Registration.Fenced = true }, 0, false},
+		"ZooKeeper shows its session":       {func(b *cluster.Broker, _ *cluster.Partition) { b.Registration.Session = 1 }, 0, false},
+		"it is a leader":                    {func(b *cluster.Broker, p *cluster.Partition) { p.Leader = b.ID }, 0, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			metadata := clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 0, []int32{0, 1}))
+			s := clustertest.NewSnapshot(0, metadata, clustertest.Brokers("up up")...)
+			s.Controller = cluster.NewResult(cluster.Controller{Exists: true})
+			s.Brokers[1].Probe = cluster.Probe{Status: cluster.BrokerRefused, Err: &cluster.ClosedError{At: clustertest.T0, Err: syscall.ECONNREFUSED}}
+			c.change(&s.Brokers[1], &metadata.Topics[0].Partitions[0])
+			s.Summary = cluster.Summarize(metadata, s.Brokers)
+			l := newTimeline(t, time.Minute)
+			l.p.note(cluster.TriggerLost, zero.Add(-c.since))
+			l.p.begin(cluster.TriggerInterval, zero)
+			l.p.end(cluster.TriggerInterval, true, false, 0, zero)
+			l.p.awaitController(s)
+			if c.awaits {
+				l.polls(fencingGap, cluster.TriggerFollowUp, 0, false)
+			} else {
+				l.polls(time.Minute, cluster.TriggerInterval, 0, false)
+			}
+		})
+	}
 }

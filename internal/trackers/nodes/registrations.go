@@ -18,7 +18,7 @@ type registration struct {
 	since time.Time
 	// session is 0 without ZooKeeper.
 	session int64
-	// recent contains when polls have found the broker registered again.
+	// recent contains when polls have found proof that the broker has registered again.
 	recent []time.Time
 	// refusal is nil unless the broker has closed its connection and not answered the next, and has stayed registered.
 	refusal *refusal
@@ -32,6 +32,8 @@ type refusal struct {
 	// mayHaveCrashed is true if a poll has read the ISRs meanwhile. After a controlled shutdown, that poll would have
 	// found the broker stopped, and the refusal would not decide.
 	mayHaveCrashed bool
+	// hasLeftISR is true if the broker has dropped out of an ISR meanwhile, which a proxy for clients cannot cause.
+	hasLeftISR bool
 }
 
 // followRegistration updates the registration of a broker and its views, and sets the start that it shows.
@@ -59,7 +61,7 @@ func (t *Tracker) followRegistration(o *observation, s *cluster.Snapshot, b *clu
 		t.followRefusal(o, s, b)
 		s.History.Leading[b.ID] = r.led
 	}
-	if o.start != nil && !isFirst && t.hasRecentPoll {
+	if o.start != nil && !o.start.isUncertain && !isFirst && t.hasRecentPoll {
 		r.recent = append(r.recent, now)
 	}
 	s.History.RegisteredSince[b.ID] = r.since
@@ -114,6 +116,9 @@ func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.
 		r.refusal = cmp.Or(r.refusal, &refusal{since: s.Finished})
 	}
 	refused := r.refusal
+	if refused != nil && hasLeftISR(t.previousPoll(), s, b.ID) {
+		refused.hasLeftISR = true
+	}
 	switch {
 	case !cluster.KnowsISRs(s):
 	case isRefusing && refused != nil:
@@ -126,10 +131,21 @@ func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.
 		if refused != nil && !isSameTerm {
 			r.since = s.Finished
 			o.start = &start{stopped: refused.since, started: s.Finished, event: brokerEvent(b, "restarted")}
-			o.start.isUncertain = !hasLed
 			o.mayHaveCrashed = refused.mayHaveCrashed
+			if !hasLed && !refused.hasLeftISR {
+				o.start.isUncertain = true
+				o.start.event = brokerEvent(b, "may have restarted")
+			}
 		}
 	}
+}
+
+// hasLeftISR reports whether more replicas of a broker are out of sync than in the previous poll.
+func hasLeftISR(previous, s *cluster.Snapshot, broker int32) bool {
+	if !cluster.KnowsISRs(previous) || !cluster.KnowsISRs(s) {
+		return false
+	}
+	return s.Summary.Load(broker).OutOfSync > previous.Summary.Load(broker).OutOfSync
 }
 
 // followLeader reports whether a broker still leads its partition in the same epoch. Otherwise, it chooses another one.
