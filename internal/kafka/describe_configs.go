@@ -9,6 +9,8 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 // MinISRKey is the only topic config whose source matters, because each leader enforces its own default. If a topic
@@ -33,7 +35,7 @@ func (c *Client) TopicConfigs(ctx context.Context, n Node, topics []string, sett
 }
 
 // BrokerConfigs returns some settings of the node. Those that it does not have are missing, and those whose value it
-// hides are empty.
+// hides are empty. A throttle rate is also missing if the broker does not apply it.
 func (c *Client) BrokerConfigs(ctx context.Context, n Node, settings ...string) (map[string]string, error) {
 	return unlessDenied(c, &c.broker(n).configsDenial, func() (map[string]string, error) { return c.describeBrokerConfigs(ctx, n, settings) })
 }
@@ -74,6 +76,7 @@ func describeConfigs(
 	}
 	values := make(map[string]map[string]string, len(names))
 	errs := make(map[string]error)
+	release := to.client.Identity(to.node).Release
 	requested := strings.Join(settings, ", ")
 	for _, name := range names {
 		errs[name] = fmt.Errorf("%s: %w", requested, errNotInResponse)
@@ -88,6 +91,7 @@ func describeConfigs(
 		for _, config := range resource.Configs {
 			switch {
 			case !slices.Contains(settings, config.Name):
+			case isIgnoredRate(config, release):
 			case config.IsSensitive:
 				found[config.Name] = ""
 			case config.Value != nil:
@@ -104,6 +108,18 @@ func describeConfigs(
 		}
 	}
 	return values, errs, nil
+}
+
+// isIgnoredRate reports whether a config is a throttle rate that a broker reports, but does not apply. It ignores a
+// rate in server.properties, and before Kafka 3.9 also the default for all brokers (KAFKA-10190).
+func isIgnoredRate(config kmsg.DescribeConfigsResponseResourceConfig, release string) bool {
+	if config.Name != cluster.LeaderSide.RateKey() && config.Name != cluster.FollowerSide.RateKey() {
+		return false
+	}
+	if config.Source == kmsg.ConfigSourceDynamicDefaultBrokerConfig {
+		return cluster.OlderRelease(release, "3.9")
+	}
+	return config.Source == kmsg.ConfigSourceStaticBrokerConfig
 }
 
 // isInherited reports whether a topic does not override a config. Before Kafka 1.1, there is only a flag for that.

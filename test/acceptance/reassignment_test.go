@@ -25,7 +25,7 @@ func testExpansion(t *testing.T, kafka string) {
 	overview := "/clusters/" + p.onlyCluster().Name
 
 	must(t, c.StartReassignment(ctx, "archive", 0, []int32{0, 2}, 100e3))
-	const title = "A reassignment is copying topic archive to broker 2, throttled to 100 kB/s"
+	const title = "A reassignment is copying topic archive to broker 2, throttled to 100 kB/s per broker"
 	p.waitForMetrics("the move is seen", time.Minute, "kafka_reassigning_partitions 1", `kafka_broker_reassignment_remaining_bytes{broker="2"} >50000000`)
 	for path, want := range map[string]string{
 		overview:                     title,
