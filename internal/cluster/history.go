@@ -29,7 +29,7 @@ type History struct {
 	// CurrentLeaders are the brokers that lead the Imbalanced partitions, and PreferredLeaders are those that should.
 	// Both are sorted, and empty if the last poll could not read the ISRs.
 	CurrentLeaders, PreferredLeaders []int32
-	// WorkingLinks contains the lagging links that are replicating other partitions, and when they were seen to.
+	// WorkingLinks contains the lagging links that have replicated other partitions, and when they were last seen to.
 	WorkingLinks map[Link]time.Time
 	// IsLeaderBlamed says whether the present lag of a link counts for its leader.
 	IsLeaderBlamed map[Link]bool

@@ -19,8 +19,16 @@ type Suspects struct {
 	// these followers can keep up.
 	Deserted []int32
 	// HasStopped is true if the leaders that have kept no follower have lost several between them. Unlike Deserted, it
-	// blames nobody, so it also holds if the followers are behind every leader.
+	// blames nobody, so it also holds if the followers are behind every leader, or if several are stuck on one partition.
 	HasStopped bool
+	// Stuck are the partitions that followers have stopped copying although their links work. No broker is to blame.
+	Stuck []StuckPartition
+}
+
+// StuckPartition is a partition with the followers that are stuck on it.
+type StuckPartition struct {
+	Name      cluster.PartitionName
+	Followers []int32
 }
 
 // blamesLeader reports whether the failure of a link counts for its leader.
@@ -37,7 +45,13 @@ func FindSuspects(s *cluster.Snapshot) Suspects {
 	if s.Summary == nil || len(s.Summary.LaggingLinks) == 0 {
 		return Suspects{}
 	}
-	return blame(readLinks(s))
+	isLagging, isUnexplained, stuck := readLinks(s)
+	suspects := blame(isLagging, isUnexplained)
+	suspects.Stuck = stuck
+	if slices.ContainsFunc(stuck, func(p StuckPartition) bool { return len(p.Followers) > 1 }) {
+		suspects.HasStopped = true
+	}
+	return suspects
 }
 
 // blame compares who is behind whom. It is the only rule for that, whether the evidence is lag, a stall or a shrink. It
@@ -119,8 +133,9 @@ func (c linkCounts) with(lags bool) linkCounts {
 	return c
 }
 
-// readLinks returns whether each link between running brokers is lagging, and whether for no known reason.
-func readLinks(s *cluster.Snapshot) (isLagging, isUnexplained map[cluster.Link]bool) {
+// readLinks returns whether each link between running brokers is lagging, and whether for no known reason. Replicas
+// that are stuck on a working link do not count against it.
+func readLinks(s *cluster.Snapshot) (isLagging, isUnexplained map[cluster.Link]bool, stuck []StuckPartition) {
 	isLagging = map[cluster.Link]bool{}
 	isUnexplained = map[cluster.Link]bool{}
 	metadata, _ := s.Metadata.Get()
@@ -133,6 +148,7 @@ func readLinks(s *cluster.Snapshot) (isLagging, isUnexplained map[cluster.Link]b
 				isLagging[link] = false
 			}
 		}
+		var followers []int32
 		for _, id := range p.MissingReplicas() {
 			if b := s.Broker(id); b == nil || b.Status() != cluster.BrokerAlive {
 				continue
@@ -142,12 +158,20 @@ func readLinks(s *cluster.Snapshot) (isLagging, isUnexplained map[cluster.Link]b
 				continue
 			}
 			link := cluster.Link{Leader: p.Leader, Follower: id}
-			isLagging[link] = true
 			_, isThrottled := s.ThrottleOfCopy(t, p, id)
-			if !isThrottled && !isStopping && !s.History.CatchingUp[id] && !cluster.LacksZooKeeper(s, s.Broker(id)) {
+			switch {
+			case isThrottled, isStopping, s.History.CatchingUp[id], cluster.LacksZooKeeper(s, s.Broker(id)):
+				isLagging[link] = true
+			case hasStuckPartitions(s, link):
+				followers = append(followers, id)
+			default:
+				isLagging[link] = true
 				isUnexplained[link] = true
 			}
 		}
+		if len(followers) > 0 {
+			stuck = append(stuck, StuckPartition{Name: cluster.NameOf(t, p), Followers: followers})
+		}
 	}
-	return isLagging, isUnexplained
+	return isLagging, isUnexplained, stuck
 }

@@ -55,9 +55,9 @@ func isComplete(s *cluster.Snapshot, t *cluster.Topic, p *cluster.Partition, bro
 	return end.Known() && p.End.Known() && !end.Before(p.End)
 }
 
-// workingLinks returns the lagging links that have recently replicated at least as many partitions as are lagging, and
-// when. An idle partition stays in sync across a broken link, but a high watermark only advances if the whole ISR has
-// fetched. Evidence ends with a stall, and expires before a link that broke afterwards can lose a follower.
+// workingLinks returns the lagging links that have replicated at least as many partitions as are lagging, and when they
+// last did. An idle partition stays in sync across a broken link, but a high watermark only advances if the whole ISR
+// has fetched. Evidence ends with a stall, or when another partition drops out.
 func workingLinks(previous, next *cluster.Snapshot) map[cluster.Link]time.Time {
 	if next.Summary == nil || len(next.Summary.LaggingLinks) == 0 {
 		return nil
@@ -86,9 +86,21 @@ func workingLinks(previous, next *cluster.Snapshot) map[cluster.Link]time.Time {
 		case !wasWorking, lagging > previous.Summary.LaggingLinks[link]:
 			continue
 		}
-		if next.Finished.Sub(at) < cluster.ReplicaLagTime(next) {
-			working[link] = at
-		}
+		working[link] = at
 	}
 	return working
+}
+
+// minStuck is how long a follower must copy nothing of a partition until that is to blame. It is shorter than the delay
+// of KafkaUnderMinISR, so that the page has the right advice.
+const minStuck = time.Minute
+
+// hasStuckPartitions reports whether the out-of-sync replicas of a link's follower have stopped copying, while the link
+// has gone on to replicate other partitions. A slow or broken link would not tell them apart.
+func hasStuckPartitions(s *cluster.Snapshot, link cluster.Link) bool {
+	since, isStuck := s.History.StuckSince[link.Follower]
+	if !isStuck || s.Finished.Sub(since) < minStuck {
+		return false
+	}
+	return s.History.WorkingLinks[link].After(since)
 }

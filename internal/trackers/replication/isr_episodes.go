@@ -95,7 +95,7 @@ func (all *isrEpisodes) culprits(failing []cluster.Link) map[cluster.Link]int32 
 	if len(isUnexplained) == 0 {
 		return culprits
 	}
-	isLagging, _ := readLinks(all.snapshot)
+	isLagging, _, _ := readLinks(all.snapshot)
 	maps.DeleteFunc(isLagging, func(_ cluster.Link, lags bool) bool { return lags })
 	maps.Copy(isLagging, isUnexplained)
 	suspects := blame(isLagging, isUnexplained)
