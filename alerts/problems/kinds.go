@@ -47,7 +47,7 @@ func ConcernsAllOwners(key cluster.ProblemKey) bool {
 }
 
 // IsOfShard reports whether a shard reports a problem with some alert. Only the first shard knows about maintenance, so
-// the others keep to their groups and topics, and to themselves. Only a topic's own shard sees that its logs were truncated.
+// the others keep to their groups and topics, and to themselves. Any shard that sees a truncated log reports it.
 func IsOfShard(isFirst, isOfGroupOrTopic bool, name string) bool {
 	return isFirst || isOfGroupOrTopic || name == alert.UncleanElection.Name || strings.HasPrefix(name, "Evenkeel")
 }

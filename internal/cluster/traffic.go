@@ -86,8 +86,7 @@ func (p *TopicMetadata) WriteRate() (perSecond float64, known bool) {
 }
 
 // LeaderWriteRates returns the messages per second that each broker receives as the leader of monitored topics. A
-// broker is missing if the rate of one of its partitions is unknown. All are missing on a shard, which reads only some
-// of the offsets.
+// broker is missing if the rate of one of its partitions is unknown. All are missing with sharding.
 func LeaderWriteRates(s *Snapshot) map[int32]float64 {
 	metadata, ok := s.Metadata.Get()
 	if !ok || s.Traffic.IsShard {

@@ -76,7 +76,7 @@ func shardMetrics(p *program) (map[string]float64, error) {
 			// Each shard has its own verdicts.
 			continue
 		case strings.HasPrefix(series, "kafka_broker_messages_in_per_second"):
-			// This metric needs all offsets, which no shard reads.
+			// This metric is absent with sharding.
 			continue
 		case strings.HasPrefix(series, "kafka_broker_response_seconds"),
 			strings.HasPrefix(series, "kafka_broker_log_dir_"),
