@@ -17,21 +17,22 @@ func makeCritical(a *alert.Alert) { a.Severity = "critical" }
 
 func makeWarning(a *alert.Alert) { a.Severity = "warning" }
 
+func waitAnHour(a *alert.Alert) { a.After = time.Hour }
+
 func TestOutageHasOneClock(t *testing.T) {
 	for name, c := range map[string]notificationCase{
 		"a reboot of all nodes": {
 			script: "60s blind u:unreachable=0; 30s a:offline=1; 5m b:rejecting=2",
 			want:   "2 rejecting",
 		},
-		"an alert that is overdue waits for a second poll":   {script: "90s blind u:unreachable=0; 5m a:offline=1", want: "2 offline"},
-		"a failover in the middle of other harm":             {script: "60s a:rejecting=1; 30s a:rejecting=1 b:offline=2; 10m", want: ""},
-		"only evenkeel was cut off":                          {script: "90s blind u:unreachable=0; 10m", want: ""},
-		"a break stops the clock":                            {script: "90s a:rejecting=1; 30s; 5m b:offline=2", want: "3 offline"},
-		"a break stops the clock of the same failure":        {script: "90s a:rejecting=1; 30s; 5m a:rejecting=1", want: "4 rejecting"},
-		"a short time without partitions is no break":        {script: "60s blind u:quorum=0; 30s blind; 5m a:rejecting=1", want: "2 rejecting"},
-		"a dead leader that is still registered is no break": {script: "60s blind u:unreachable=0; 30s silent; 5m a:offline=1", want: "2 offline"},
-		"an unreachable leader alone bridges no break":       {script: "60s a:rejecting=1; 30s silent; 90s a:rejecting=2; 10m", want: ""},
-		"a stop of evenkeel is a break":                      {script: "30s a:rejecting=1; 10m stopped; 60s b:offline=2; 10m", want: ""},
+		"an alert that is overdue waits for a second poll": {script: "90s blind u:unreachable=0; 5m a:offline=1", want: "2 offline"},
+		"a failover in the middle of other harm":           {script: "60s a:rejecting=1; 30s a:rejecting=1 b:offline=2; 10m", want: ""},
+		"only evenkeel was cut off":                        {script: "90s blind u:unreachable=0; 10m", want: ""},
+		"a break stops the clock":                          {script: "90s a:rejecting=1; 30s; 5m b:offline=2", want: "3 offline"},
+		"a break stops the clock of the same failure":      {script: "90s a:rejecting=1; 30s; 5m a:rejecting=1", want: "4 rejecting"},
+		"a short time without partitions is no break":      {script: "60s blind u:quorum=0; 30s blind; 5m a:rejecting=1", want: "2 rejecting"},
+		"a poll without harm separates two cuts":           {script: "90s blind u:unreachable=0; 30s; 90s blind u:unreachable=0; 10m", want: ""},
+		"a stop of evenkeel is a break":                    {script: "30s a:rejecting=1; 10m stopped; 60s b:offline=2; 10m", want: ""},
 		"a break stops the clock of a reported failure": {
 			script: "5m q:quorum=1 a:rejecting=1,in=q; 4m; 1m a:rejecting=1; 10m",
 			want:   "1 quorum, 10 resolved quorum",
@@ -42,6 +43,26 @@ func TestOutageHasOneClock(t *testing.T) {
 		"harm after a page has its own clock": {
 			script: "3m blind u:unreachable=0; 30s a:offline=1; 3m a:rejecting=1",
 			want:   "2 unreachable, 5 rejecting",
+		},
+		"harm with a long delay lends its clock for the built-in one": {
+			table:  overridden(alert.UnderMinISR, waitAnHour),
+			script: "90s a:rejecting=1; 3m blind u:unreachable=0",
+			want:   "2 unreachable",
+		},
+		"harm with a long delay does not make a short cut overdue": {
+			table:  overridden(alert.UnderMinISR, waitAnHour),
+			script: "150s a:rejecting=1; 90s blind u:unreachable=0; 10m a:rejecting=1",
+			want:   "",
+		},
+		"harm with a long delay keeps its own clock": {
+			table:  overridden(alert.Offline, waitAnHour),
+			script: "61m a:offline=1",
+			want:   "60 offline",
+		},
+		"later harm has one clock beside harm with a long delay": {
+			table:  overridden(alert.Offline, waitAnHour),
+			script: "10m a:offline=1; 90s blind u:unreachable=0; 5m a:offline=1 b:rejecting=2",
+			want:   "12 rejecting",
 		},
 		"harm that is turned off starts no clock": {
 			table:  overridden(alert.UnderMinISR, turnOff),

@@ -50,6 +50,7 @@ func (l *life) checkNews(said report) {
 		l.checkNotified(n, failure, said)
 	}
 	l.checkNewFailures(firing, said)
+	l.checkShortCuts(firing, said)
 	l.news.firing = firing
 }
 
@@ -113,6 +114,16 @@ func (l *life) checkNewFailures(firing []notification, said report) {
 		}
 		if quiet > l.truth.longestDelay(alert)+time.Minute {
 			l.violate("false "+newFailure, "nothing had broken for %s before %s, and %s", quiet, n, said)
+		}
+	}
+}
+
+// checkShortCuts checks that KafkaClusterUnreachable does not start for a short cut of evenkeel's network.
+func (l *life) checkShortCuts(firing []notification, said report) {
+	for _, n := range firing {
+		isNew := !slices.ContainsFunc(l.news.firing, n.isSilencedBy)
+		if isNew && n.alert() == allUnreachable && !l.truth.mayPageForCut(n.at) {
+			l.violate("early "+allUnreachable, "no cut has lasted for the delay of %s, but %s", n, said)
 		}
 	}
 }
