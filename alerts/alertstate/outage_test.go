@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/alerts/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/test/util/clustertest"
 )
 
@@ -162,13 +163,40 @@ func TestHiddenFailure(t *testing.T) {
 	}
 }
 
-func TestSharedStage(t *testing.T) {
-	for script, want := range map[string]bool{
-		"5m a:offline=1; 1m a:rejecting=1":                                               false,
-		"5m b:rejecting=2; 5m a:offline=1 b:rejecting=2; 1m a:rejecting=1 b:rejecting=2": true,
+func TestCulpritsOfTheCurrentStage(t *testing.T) {
+	for _, c := range []struct {
+		script string
+		alert  AlertKey
+		want   string
+	}{
+		{"5m a:offline=2 b:offline=1+2", AlertKey{Name: alert.Offline.Name}, "broker 1, broker 2"},
+		{"5m a:offline=1+2; 1m a:rejecting=1 b:offline=2", AlertKey{Name: alert.Offline.Name}, "broker 2"},
+		{"5m b:rejecting=2; 5m a:offline=1 b:rejecting=2; 1m a:rejecting=1 b:rejecting=2", AlertKey{Name: alert.Offline.Name}, "broker 1"},
+		{"15m a:down=1", AlertKey{Name: alert.BrokerDown.Name, Subject: "a"}, ""},
+		{"5m a:quorum=1", AlertKey{Name: alert.NoController.Name}, ""},
 	} {
-		_, current := play(t, alert.Defaults(), script, false)
-		clustertest.Equal(t, script, AlertStates(current)[AlertKey{Name: alert.Offline.Name}].IsStageShared, want)
+		_, current := play(t, alert.Defaults(), c.script, false)
+		state, isActive := AlertStates(current)[c.alert]
+		clustertest.Equal(t, c.script+": is active", isActive, true)
+		clustertest.Equal(t, c.script, state.Culprits, c.want)
+	}
+}
+
+func TestOnlyServersAndTopicsAreNamed(t *testing.T) {
+	key := cluster.ProblemKey{Kind: "test", Subject: "a"}
+	for name, c := range map[string]struct {
+		found Observation
+		want  string
+	}{
+		"a topic":                         {Observation{Culprit: Culprit{Name: "topic orders"}}, "topic orders"},
+		"a server named like its problem": {Observation{Culprit: Culprit{Name: key.String(), Node: "1"}}, key.String()},
+		"the problem itself":              {Observation{Culprit: Culprit{Name: key.String()}}, ""},
+		"an indirect culprit":             {Observation{Culprit: Culprit{Name: "broker 1", Node: "1"}, IsIndirect: true}, ""},
+	} {
+		d := detect(alert.Defaults(), 0, []string{"a:offline=1"})
+		d.Observe = func(*Finding, cluster.AlertState) []Observation { return []Observation{c.found} }
+		current := new(Tracker).Update(d).Current
+		clustertest.Equal(t, name, ActiveAlerts(current)[0].Culprits, c.want)
 	}
 }
 
