@@ -20,8 +20,9 @@ type Tracker struct {
 	// Bootstrap contains the addresses in kafka.brokers.
 	Bootstrap []string
 	// Ignores reports whether the configuration turns off the problems of a subject, readable or not. It may be nil.
-	Ignores  func(subject cluster.ProblemSubject, name string) bool
-	Accepted config.Risks
+	Ignores   func(subject cluster.ProblemSubject, name string) bool
+	Accepted  config.Risks
+	Rebalance config.Rebalance
 	// Delay returns the delay that the objective of a group or topic gives an alert, or nil. It may be nil.
 	Delay func(name, subject string) *time.Duration
 
@@ -42,6 +43,7 @@ func (t *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clus
 		Bootstrap:  t.Bootstrap,
 		Ignores:    t.ignores,
 		Accepted:   t.Accepted,
+		Rebalance:  t.Rebalance,
 	})
 	return r.Current, r.Started, r.Resolved
 }

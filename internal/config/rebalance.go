@@ -33,6 +33,23 @@ func (r *Rebalance) Excludes(topic string, broker int32) bool {
 	return slices.Contains(r.ExcludeBrokers, int(broker)) || !r.Topics.Match(topic)
 }
 
+// NextWindow returns when the next window opens. It returns the given time if one is open then, or if there are none.
+func (r *Rebalance) NextWindow(at time.Time) (opens time.Time, err error) {
+	for _, w := range r.Windows {
+		schedule, err := w.Schedule()
+		if err != nil {
+			return at, err
+		}
+		if !schedule.Next(at.Add(-w.Duration)).After(at) {
+			return at, nil
+		}
+		if next := schedule.Next(at); opens.IsZero() || next.Before(opens) {
+			opens = next
+		}
+	}
+	return cmp.Or(opens, at), nil
+}
+
 // Mode is what the rebalancer may do.
 type Mode string
 

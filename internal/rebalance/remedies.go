@@ -20,8 +20,9 @@ var (
 	repairController = advice.Do("repair controller", "Fix the problem with the controller first. "+
 		"If evenkeel check does not report one, check the controller's log (controller.log) for errors.")
 	repairBrokers = advice.Do("repair brokers", "Get the replicas back in sync first. evenkeel check shows which broker needs attention, and what to do.")
-	awaitWindow   = advice.Do("await window", "Wait for the next maintenance window, or change rebalance.windows.")
-	awaitReplica  = advice.Do("await replica", "Wait for any reassignment to finish, "+
+	awaitWindow   = advice.Do("await window", "If a maintenance window has passed without restoring the leaders, check the Elections page for a pause or a failed run, "+
+		"and make sure that rebalance.windows leaves enough time. Otherwise, wait for the next window.")
+	awaitReplica = advice.Do("await replica", "Wait for any reassignment to finish, "+
 		"and make sure that the preferred leaders are in sync and accept connections and writes.")
 	liftExclusion = advice.Do("lift exclusion", "If the exclusion is no longer needed, lift it with evenkeel exclude BROKER --for=0s, "+
 		"or change rebalance.exclude_brokers or rebalance.topics.")
