@@ -101,7 +101,7 @@ func (t *truth) showsCut(id int32) bool {
 	return false
 }
 
-var namedBrokers = regexp.MustCompile(`[Bb]rokers? (?:are down \()?(\d+(?:, \d+)*)`)
+var namedBrokers = regexp.MustCompile(`[Bb]rokers? (?:are [a-z ]+ \()?(\d+(?:, \d+)*)`)
 
 // checkBlame checks that no problem names only healthy brokers.
 func (l *life) checkBlame(said report) {

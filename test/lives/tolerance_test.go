@@ -16,7 +16,7 @@ var plainConditions = map[string]func(*truth) bool{
 		return countPartitions(t, func(p *partition) bool { return !t.HasLeader(p) || t.IsUnderMinISR(p) }) > 0
 	},
 	manyDown: func(t *truth) bool {
-		isFine := func(b *broker) bool { return b.Serves() || !t.hasReplicas(b) }
+		isFine := func(b *broker) bool { return b.IsReachable() || !t.hasReplicas(b) }
 		return len(slices.DeleteFunc(slices.Clone(t.Brokers), isFine)) > 1
 	},
 	"KafkaClusterUnreachable": func(t *truth) bool { return !slices.ContainsFunc(t.Brokers, (*broker).IsReachable) },

@@ -18,6 +18,9 @@ type brokerTruth struct {
 
 	// served is when it has served last.
 	served time.Time
+	// reachableSince is since when evenkeel can reach it, and answered is when a poll must last have done so.
+	reachableSince time.Time
+	answered       time.Time
 	// removedSince is since when it has been out of service and without replicas.
 	removedSince time.Time
 	// kraftSince is since when evenkeel can reach it in KRaft mode, and isSeenInKRaft is true once a poll must have.
@@ -85,6 +88,10 @@ func (t *truth) observeService(b *broker, known *brokerTruth) {
 	if t.hasLastedAPoll(known.watchedSince) {
 		known.recovered = time.Now()
 	}
+	if t.hasLastedAPoll(known.reachableSince) {
+		known.answered = time.Now()
+	}
+	known.reachableSince = since(known.reachableSince, b.IsReachable() && !t.isUnwatched)
 	fails := !b.Serves() || b.RefusesConnections
 	known.failingSince = since(known.failingSince, fails)
 	known.watchedSince = since(known.watchedSince, fails && t.awaitsLeadership(b))
@@ -108,7 +115,7 @@ func (t *truth) awaitsLeadership(b *broker) bool {
 	return false
 }
 
-// observeManyDown adds a fault if several brokers are down. One with hardly any replicas may have been removed.
+// observeManyDown adds a fault if several brokers are down or silent. One with hardly any replicas may have been removed.
 func (t *truth) observeManyDown() {
 	replicas := map[int32]int{}
 	total := 0
@@ -123,7 +130,8 @@ func (t *truth) observeManyDown() {
 		hasItsShare := 2*n*len(replicas) >= total
 		b := t.Brokers[id]
 		isKnown := t.showsReplicas() || t.isRemembered(b)
-		if hasItsShare && isKnown && !b.IsRegistered && !t.mayBeAnnounced(node{broker: b}) {
+		isDown := !b.IsRegistered || t.hasFallenSilent(b)
+		if hasItsShare && isKnown && isDown && !t.mayBeAnnounced(node{broker: b}) {
 			down = append(down, b)
 		}
 	}
@@ -133,6 +141,12 @@ func (t *truth) observeManyDown() {
 	if len(down) > 1 && 10*len(down) > len(t.Brokers) {
 		t.demand("several brokers are down", 2*time.Minute, "KafkaManyBrokersDown", offline, underMinISR)
 	}
+}
+
+// hasFallenSilent reports whether evenkeel must know that a registered broker used to answer, and that only some do now.
+func (t *truth) hasFallenSilent(b *broker) bool {
+	hasAnswered := t.brokers[b].answered.Sub(t.stateLost) > t.settings.interval
+	return b.IsCutOff && hasAnswered && slices.ContainsFunc(t.Brokers, (*broker).IsReachable)
 }
 
 // containsRack reports whether evenkeel must know that some brokers include a whole rack of several brokers.
@@ -150,7 +164,11 @@ func (t *truth) containsRack(brokers []*broker) bool {
 // mayBeRestarting reports whether a broker may have had a controlled shutdown, and still has time to return.
 func (t *truth) mayBeRestarting(b *broker) bool {
 	r := t.lastRestart(node{broker: b})
-	return r != nil && !r.isSuspect
+	// A broker that is only cut off stays in its ISRs, which it would have left in a controlled shutdown.
+	if r == nil || b.IsRegistered && !r.hasEndedProcess {
+		return false
+	}
+	return !r.isSuspect
 }
 
 // passingErrors is how long a broker may answer that it is not ready before that is a problem.

@@ -69,7 +69,7 @@ func TestLostRack(t *testing.T) {
 		"aabbcc":                   `^Rack a is down \(brokers 1, 2\)`,
 		"aabbccddeeffgghhiijjkkll": `^Rack a is down`,
 		"aaabbb":                   "!(?i)rack",
-		"abbccc":                   "^2 of 6 brokers are down.*down in rack a",
+		"abbccc":                   "^2 of 6 brokers are down.*in rack a are down",
 	} {
 		var all []int32
 		for id := range racks {

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -84,6 +86,89 @@ func TestSilenceOfDrainedBrokerIsTolerated(t *testing.T) {
 		s.Broker(2).Probe.Status = status
 		clustertest.Equal(t, string(status), problemstest.DetectorOf(s, brokers.LivenessKinds...).Find(cluster.BrokerKey(2)).Tolerated, want)
 	}
+}
+
+// silentBrokers returns a snapshot with a letter for each broker. It is up (u), down (d), times out (t), refuses
+// connections (r), rejects evenkeel's login (a), or has never answered (n). All but those that are down are registered.
+func silentBrokers(at time.Duration, states string) *cluster.Snapshot {
+	statuses := map[rune]cluster.BrokerStatus{
+		'u': cluster.BrokerAlive, 't': cluster.BrokerTimeout, 'r': cluster.BrokerRefused, 'a': cluster.BrokerAuthError, 'n': cluster.BrokerTimeout,
+	}
+	var all []cluster.Broker
+	var replicas, isr []int32
+	for i, state := range states {
+		b := clustertest.Down(int32(i + 1))
+		if state != 'd' {
+			b = clustertest.Alive(b.ID)
+			b.Probe.Status = statuses[state]
+			isr = append(isr, b.ID)
+		}
+		b.HasAnswered = state != 'n'
+		all = append(all, b)
+		replicas = append(replicas, b.ID)
+	}
+	s := clustertest.NewSnapshot(at, clustertest.Partitions(clustertest.Part(0, replicas, isr[0], isr)), all...)
+	s.BrokersProbed = len(all)
+	s.BrokersResponding = strings.Count(states, "u")
+	return s
+}
+
+func TestSilentBrokersCountAsDown(t *testing.T) {
+	for states, want := range map[string]string{
+		"utt": "check from client",
+		"urr": "check from client",
+		"udt": "start brokers",
+		"uut": "",
+		"unn": "",
+		"uaa": "",
+		"ttt": "",
+	} {
+		got := ""
+		if p := problemstest.Find(silentBrokers(0, states), cluster.KeyBrokersDown); p != nil {
+			got = string(p.Advice.Steps[0].ID)
+		}
+		clustertest.Equal(t, states, got, want)
+	}
+}
+
+func TestSilentBrokerInMaintenanceDoesNotCount(t *testing.T) {
+	s := silentBrokers(0, "utt")
+	s.Maintenance = []cluster.Announcement{{Node: "2", Since: s.Started, Until: s.Finished.Add(time.Hour)}}
+	clustertest.Equal(t, "has the problem", problemstest.Find(s, cluster.KeyBrokersDown) != nil, false)
+}
+
+// Without the registrations, the alert for the lost quorum or the unknown status reports the outage.
+func TestSilentBrokerOfUnknownRegistrationDoesNotCount(t *testing.T) {
+	s := silentBrokers(0, "utt")
+	for i := range s.Brokers {
+		s.Brokers[i].RegistryRead = false
+		s.Brokers[i].Registration = nil
+	}
+	clustertest.Equal(t, "has the problem", problemstest.Find(s, cluster.KeyBrokersDown) != nil, false)
+}
+
+func TestSilentRack(t *testing.T) {
+	s := silentBrokers(0, "tt"+strings.Repeat("u", 28))
+	clustertest.Equal(t, "without racks", problemstest.Find(s, cluster.KeyBrokersDown) != nil, false)
+	for i := range s.Brokers {
+		s.Brokers[i].Rack = fmt.Sprint(i / 2)
+	}
+	clustertest.Equal(t, "a whole rack", problemstest.Find(s, cluster.KeyBrokersDown) != nil, true)
+}
+
+func TestReportedSilenceEndsWithAResponse(t *testing.T) {
+	w := problemstest.NewWatched()
+	for minute, states := range []string{"utt", "utt", "utt", "ttt", "uuu"} {
+		w.Poll(silentBrokers(time.Duration(minute)*time.Minute, states))
+		clustertest.Equal(t, states, w.Last.Problem(cluster.KeyBrokersDown) != nil, states != "uuu")
+	}
+}
+
+func TestLagKeepsItsDelayBehindSilentBrokers(t *testing.T) {
+	s := silentBrokers(0, "utt")
+	s = clustertest.NewSnapshot(0, clustertest.Partitions(clustertest.Part(0, []int32{1, 2, 3}, 1, []int32{1, 2})), s.Brokers...)
+	p := problemstest.DetectorOf(s, brokers.LivenessKinds...).Find(cluster.BrokerKey(3))
+	clustertest.Equal(t, "has the condition", slices.Contains(p.Conditions, alert.UnderReplicated.Name), true)
 }
 
 func TestUnreachableCluster(t *testing.T) {

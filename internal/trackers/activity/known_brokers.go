@@ -21,6 +21,8 @@ type KnownBroker struct {
 	RegistrationVersion int       `json:"registration_version,omitempty"`
 	Rack                string    `json:"rack,omitempty"`
 	LastSeen            time.Time `json:"last_seen"`
+	// HasAnswered is true if the broker has ever responded to evenkeel.
+	HasAnswered bool `json:"has_answered,omitempty"`
 	// Mode and Release are what the broker reported when it last responded.
 	Mode    cluster.Mode `json:"mode,omitempty"`
 	Release string       `json:"release,omitempty"`
