@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -79,6 +80,12 @@ func (p *Partition) NewReplicas() (ids []int32) {
 		}
 	}
 	return ids
+}
+
+// HasReplicas reports whether a partition is assigned to all of these brokers. A reassignment removes replicas only when
+// it ends.
+func (p *Partition) HasReplicas(ids []int32) bool {
+	return !slices.ContainsFunc(ids, func(id int32) bool { return !slices.Contains(p.Replicas, id) })
 }
 
 // Move is one partition in the JSON file for kafka-reassign-partitions.sh.

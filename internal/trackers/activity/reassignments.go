@@ -20,10 +20,7 @@ func AddReassignments(s, previous *cluster.Snapshot, requested cluster.Reassignm
 	for name, replicas := range requested {
 		topic := metadata.Topic(name.Topic)
 		moved := topic.Partition(name.Partition)
-		if moved == nil || moved.Reassigning {
-			continue
-		}
-		if slices.ContainsFunc(replicas, func(r int32) bool { return !slices.Contains(moved.Replicas, r) }) {
+		if moved == nil || moved.Reassigning || !moved.HasReplicas(replicas) {
 			continue
 		}
 		moved.Reassigning = true
@@ -92,12 +89,29 @@ func FollowReassignments(
 	before []cluster.Reassignment,
 ) []cluster.Reassignment {
 	metadata, ok := s.Metadata.Get()
-	if !ok || metadata.ReassignmentsUnknown || metadata.StatesUnknown {
+	if !ok || metadata.StatesUnknown {
 		return before
+	}
+	// The list may stay unreadable, for example after a migration that has replaced the znodes with a denied request.
+	if metadata.ReassignmentsUnknown {
+		return slices.DeleteFunc(slices.Clone(before), func(move cluster.Reassignment) bool { return hasEnded(move, metadata, znode) })
 	}
 	all := slices.Concat(runningMoves(s, requested, before), ignoredMoves(s, znode, before))
 	slices.SortStableFunc(all, func(a, b cluster.Reassignment) int { return a.Compare(b.PartitionName) })
 	return all
+}
+
+// hasEnded reports whether the end of a move shows even without the list of reassignments.
+func hasEnded(move cluster.Reassignment, metadata *cluster.TopicMetadata, znode cluster.Result[cluster.Reassignments]) bool {
+	if move.IsIgnored {
+		requested, isRead := znode.Get()
+		return isRead && requested[move.PartitionName] == nil
+	}
+	p := metadata.Topic(move.Topic).Partition(move.Partition)
+	if p == nil || !p.HasReplicas(move.Replicas) {
+		return true
+	}
+	return !slices.ContainsFunc(move.Replicas, func(id int32) bool { return !p.InISR(id) })
 }
 
 // ignoredMoves returns the moves in /admin/reassign_partitions that are not running. A controller reads the znode only

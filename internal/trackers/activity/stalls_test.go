@@ -49,6 +49,33 @@ func TestStalledReassignments(t *testing.T) {
 	}
 }
 
+// TestMoveEndsWithoutList has a move from broker 1 to broker 2, while the list of reassignments is unknown.
+func TestMoveEndsWithoutList(t *testing.T) {
+	all := []int32{0, 1, 2}
+	for name, c := range map[string]struct {
+		partition cluster.Partition
+		isKept    bool
+	}{
+		"still copying":           {clustertest.Part(0, all, 0, []int32{0, 1}), true},
+		"another order":           {clustertest.Part(0, []int32{2, 0, 1}, 0, []int32{0, 1}), true},
+		"all are in sync":         {clustertest.Part(0, all, 0, all), false},
+		"the old replica is gone": {clustertest.Part(0, []int32{0, 2}, 0, []int32{0}), false},
+		"the partition is gone":   {clustertest.Part(1, all, 0, []int32{0}), false},
+	} {
+		s := clustertest.NewSnapshot(0, clustertest.Partitions(c.partition), clustertest.Brokers("up up up")...)
+		metadata, _ := s.Metadata.Get()
+		metadata.ReassignmentsUnknown = true
+		before := []cluster.Reassignment{{PartitionName: cluster.PartitionName{Topic: metadata.Topics[0].Name}, Replicas: all}}
+		noZnode := cluster.NewResult(cluster.Reassignments{})
+		clustertest.Equal(t, name, len(FollowReassignments(s, nil, noZnode, before)) == 1, c.isKept)
+
+		before[0].IsIgnored = true
+		unread := cluster.FailedResult[cluster.Reassignments](cluster.ErrNotReady)
+		clustertest.Equal(t, name+", ignored with an unread znode", len(FollowReassignments(s, nil, unread, before)), 1)
+		clustertest.Equal(t, name+", ignored without a znode", len(FollowReassignments(s, nil, noZnode, before)), 0)
+	}
+}
+
 // TestReplicaThatStays has a new replica that is stuck, and a poll every five minutes for each letter. The letter
 // says whether another requested replica is in sync (i), lags (l) or is down (-).
 func TestReplicaThatStays(t *testing.T) {
