@@ -14,8 +14,15 @@ import (
 // its quorum. This happens during a migration, where the check needs ALTER on the cluster. It comes with the cause.
 var ErrLeaderUnchecked = errors.New("could not check the controller quorum during a migration")
 
-// Moves are the ongoing reassignments: the replicas being added, by topic and partition.
-type Moves map[string]map[int32][]int32
+// Moves are the ongoing reassignments, by topic and partition.
+type Moves map[string]map[int32]Move
+
+// Move is the ongoing reassignment of a partition.
+type Move struct {
+	// Replicas contains both the old and the new replicas.
+	Replicas []int32
+	Adding   []int32
+}
 
 // Reassignments returns the ongoing reassignments, and fails unless a controller is active. With ZooKeeper, other
 // brokers than the controller return [ErrNotController]. In KRaft they forward the request, and without a controller
@@ -42,9 +49,9 @@ func (c *Client) listReassignments(ctx context.Context, n Node) (Moves, error) {
 	}
 	moves := make(Moves, len(response.Topics))
 	for _, topic := range response.Topics {
-		moves[topic.Topic] = make(map[int32][]int32, len(topic.Partitions))
+		moves[topic.Topic] = make(map[int32]Move, len(topic.Partitions))
 		for _, p := range topic.Partitions {
-			moves[topic.Topic][p.Partition] = p.AddingReplicas
+			moves[topic.Topic][p.Partition] = Move{Replicas: p.Replicas, Adding: p.AddingReplicas}
 		}
 	}
 	return moves, nil
