@@ -2,8 +2,11 @@ package kafka
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
+	"sync/atomic"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -12,12 +15,15 @@ import (
 // may lose messages, are never requested.
 const preferredElection = 0
 
+// ErrNotSent means that an election did not reach the broker, because no connection was ready. It comes with the cause.
+var ErrNotSent = errors.New("election not sent")
+
 // ElectPreferred triggers a preferred leader election for the given partitions. The
 // election may take place even if the response is lost. The result contains every requested
 // partition: nil if a leader was elected, or the error; see [ErrElectionNotNeeded],
 // [ErrPreferredNotAvailable], [ErrUnknownTopic], [IsUnauthorized], [ErrRequestTimedOut] and
 // [ErrNotController]. The caller owns it. The returned error is for a failure of the
-// request, and may be one of these as well.
+// request, and may be one of these as well, or [ErrNotSent].
 //
 // Confirm may be nil. It is called right before the request is written, and nothing is sent if it
 // returns an error.
@@ -32,8 +38,18 @@ func (c *Client) ElectPreferred(ctx context.Context, n Node, partitions map[stri
 	}
 	request.TimeoutMillis = electionTimeoutMillis(ctx)
 	to := c.to(n, versionRange{newest: 2})
-	to.confirm = confirm
+	var wasConnected atomic.Bool
+	to.confirm = func() error {
+		wasConnected.Store(true)
+		if confirm == nil {
+			return nil
+		}
+		return confirm()
+	}
 	response, err := request.RequestWith(ctx, to)
+	if err != nil && !wasConnected.Load() {
+		return nil, fmt.Errorf("%w: %w", ErrNotSent, err)
+	}
 	if err == nil {
 		err = to.responseError(response.ErrorCode, nil)
 	}

@@ -137,6 +137,20 @@ func TestElectPreferredUnsupported(t *testing.T) {
 	}
 }
 
+// TestElectPreferredNotSent checks that only an election that the broker cannot have received counts as not sent.
+func TestElectPreferredNotSent(t *testing.T) {
+	partitions := map[string][]int32{"orders": {0}}
+	_, err := newTestClient(t).ElectPreferred(testContext(t), Node{ID: 5, Addr: refusingAddr}, partitions, nil)
+	if !errors.Is(err, ErrNotSent) || Status(err) != cluster.BrokerRefused {
+		t.Errorf("a stopped broker: got %v, want a refusal and %v", err, ErrNotSent)
+	}
+	f := newElectLeadersBroker(t, 2, func(fakeRequest) fakeResponse { return new(message).response() })
+	_, err = newTestClient(t).ElectPreferred(testContext(t), f.node(5), partitions, nil)
+	if err == nil || errors.Is(err, ErrNotSent) {
+		t.Errorf("an invalid response: got %v, want another error than %v", err, ErrNotSent)
+	}
+}
+
 func TestElectPreferredNotConfirmed(t *testing.T) {
 	f := newElectLeadersBroker(t, 2, func(fakeRequest) fakeResponse { return new(message).response() })
 	lost := errors.New("lock lost")

@@ -17,6 +17,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/sharedstate"
 	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
@@ -295,8 +296,9 @@ func TestControllerMoves(t *testing.T) {
 	moved := func(map[string][]int32) (map[string]map[int32]error, error) {
 		return nil, fmt.Errorf("broker 0: %w", sarama.ErrNotController)
 	}
+	stopped := func(map[string][]int32) (map[string]map[int32]error, error) { return nil, kafka.ErrNotSent }
 	for name, answer := range map[string]func(map[string][]int32) (map[string]map[int32]error, error){
-		"partitions": respond(sarama.ErrNotController), "response": moved,
+		"partitions": respond(sarama.ErrNotController), "response": moved, "no connection": stopped,
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -316,18 +318,20 @@ func TestControllerMoves(t *testing.T) {
 				}
 			})
 		})
+		t.Run(name+" for ever", func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				g := newStage(t, 10)
+				g.answer = answer
+				g.deaf = true
+				r := g.start(quick(config.ModeAuto), nil, newStore(), NewJournal(nil, nil))
+				time.Sleep(100 * time.Second)
+				r.stop()
+				if runs := r.journal.Runs(); len(runs) != 1 || runs[0].Result != Failed || len(g.asked) != maxRetries+1 {
+					t.Errorf("asked %v, runs %+v", g.asked, runs)
+				}
+			})
+		})
 	}
-	synctest.Test(t, func(t *testing.T) {
-		g := newStage(t, 10)
-		g.answer = moved
-		g.deaf = true
-		r := g.start(quick(config.ModeAuto), nil, newStore(), NewJournal(nil, nil))
-		time.Sleep(100 * time.Second)
-		r.stop()
-		if runs := r.journal.Runs(); len(runs) != 1 || runs[0].Result != Failed || len(g.asked) != maxRetries+1 {
-			t.Errorf("asked %v, runs %+v", g.asked, runs)
-		}
-	})
 }
 
 // TestFailedElectionIsRepeated checks that failed partitions wait before the next attempt.

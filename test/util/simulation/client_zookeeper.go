@@ -258,7 +258,7 @@ func (z zooKeeperClient) ElectPreferred(ctx context.Context, requested map[strin
 	if err != nil {
 		return nil, err
 	}
-	z.client.noteElection(requested)
+	z.client.noteElection(requested, true)
 	// An election shares the session with the polls, but is not one of their requests.
 	elector := client{Cluster: z.client.Cluster, onRequest: func() {}}
 	lost, err := znodeRequest(ctx, zooKeeperClient{&elector}, ElectLeaders, func(c *Cluster) error {

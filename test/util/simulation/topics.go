@@ -61,6 +61,8 @@ type Partition struct {
 	Removed map[int32]time.Time
 	// ElectionFailed is when a client last asked for the preferred leader in vain. It is zero once that replica leads.
 	ElectionFailed time.Time
+	// WasElectionSent is false if that client had no connection for its request.
+	WasElectionSent bool
 	Log
 
 	// target contains the replicas after the reassignment that started at moved.

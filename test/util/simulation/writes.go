@@ -3,6 +3,7 @@ package simulation
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -137,13 +138,21 @@ func (c *client) ElectPreferred(
 	if err != nil {
 		return nil, err
 	}
-	c.noteElection(requested)
-	return request(ctx, c, n, ElectLeaders, func(b *Broker) (map[string]map[int32]error, error) {
+	c.Lock()
+	_, err = c.connection(n)
+	c.Unlock()
+	isSent := err == nil
+	c.noteElection(requested, isSent)
+	results, err := request(ctx, c, n, ElectLeaders, func(b *Broker) (map[string]map[int32]error, error) {
 		if err := c.reachController(b); err != nil {
 			return nil, err
 		}
 		return c.elect(w, requested)
 	})
+	if err != nil && !isSent {
+		return nil, fmt.Errorf("%w: %w", kafka.ErrNotSent, err)
+	}
+	return results, err
 }
 
 // ReorderReplicas assigns whatever replicas it gets, as Kafka does.
@@ -231,13 +240,14 @@ func (c *Cluster) elect(w *Write, requested map[string][]int32) (map[string]map[
 }
 
 // noteElection notes a request for elections. Each counts as failed until the preferred replica leads.
-func (c *Cluster) noteElection(requested map[string][]int32) {
+func (c *Cluster) noteElection(requested map[string][]int32, isSent bool) {
 	c.Lock()
 	defer c.Unlock()
 	c.ElectionRequested = time.Now()
 	for p := range c.Partitions() {
 		if slices.Contains(requested[p.Topic.Name], p.ID) && p.Leader != p.Replicas[0] {
 			p.ElectionFailed = time.Now()
+			p.WasElectionSent = isSent
 		}
 	}
 }
