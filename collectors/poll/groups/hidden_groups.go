@@ -56,6 +56,7 @@ func (p *Reader) FindHidden(ctx context.Context, r *round.Round) {
 	h := &p.hidden
 	h.observe(r.Started, groups)
 	err := h.checkVanished(ctx, r, groups)
+	h.findDeleted(ctx, r, groups)
 	denial := h.addDenied(groups)
 	if mayHideAll(r, groups) {
 		denial = h.anyGroup.Denial(ctx, r, func(ctx context.Context, n kafka.Node) error { return h.askForAny(ctx, r, n) })
@@ -112,7 +113,11 @@ func (h *hiddenGroups) checkVanished(ctx context.Context, r *round.Round, groups
 			groups.Unread[name] = err
 			continue
 		}
-		h.record(r.Started, name, described[name])
+		h.recordDenial(r.Started, name, described[name])
+		if !kafka.IsUnauthorized(described[name].Err) {
+			delete(h.expected, name)
+			h.lastDeleted = name
+		}
 	}
 	// The failures that have left no broker to ask are reported already.
 	if errors.Is(err, cluster.ErrDepends) {
@@ -121,17 +126,51 @@ func (h *hiddenGroups) checkVanished(ctx context.Context, r *round.Round, groups
 	return err
 }
 
-// record notes whether a vanished group is hidden or deleted, according to a broker's description.
-func (h *hiddenGroups) record(now time.Time, name string, d kafka.DescribedGroup) {
-	g := h.expected[name]
-	switch {
-	case g == nil:
-	case kafka.IsUnauthorized(d.Err):
+// findDeleted asks all brokers for the vanished groups while one broker cannot be read and ACLs hide the offsets topic.
+// Any group might then belong to that broker, but only its coordinator describes it without an error.
+func (h *hiddenGroups) findDeleted(ctx context.Context, r *round.Round, groups *cluster.Groups) {
+	metadata, _ := r.Metadata.Get()
+	if metadata.Topic(cluster.OffsetsTopic) != nil || !slices.Contains(r.UnreadGroupPartitions(), true) {
+		return
+	}
+	var names []string
+	for name, g := range h.expected {
+		if g.seen.Before(r.Started) && g.denial == nil {
+			names = append(names, name)
+		}
+	}
+	if len(names) == 0 {
+		return
+	}
+	slices.Sort(names)
+	// Kafka also describes groups of the newer protocols as dead, so the broker's list must be complete.
+	nodes := slices.DeleteFunc(round.Answering(r.Snapshot), func(n kafka.Node) bool {
+		return !r.Kafka.Identity(n).EmptyGroups || slices.Contains(groups.FailedCoordinators, n.ID)
+	})
+	ctx, cancel := round.WithShare(ctx, 3)
+	defer cancel()
+	answers := make([]map[string]kafka.DescribedGroup, len(nodes))
+	// After an error, the groups stay unknown, which the unread broker already explains.
+	round.Concurrently(nodes, func(i int, n kafka.Node) (err error) {
+		answers[i], err = r.Kafka.DescribeGroups(ctx, n, cluster.GroupTypeClassic, names)
+		return err
+	})
+	groups.Deleted = map[string]bool{}
+	for _, described := range answers {
+		for name, d := range described {
+			h.recordDenial(r.Started, name, d)
+			if d.State == cluster.GroupDead {
+				groups.Deleted[name] = true
+			}
+		}
+	}
+}
+
+// recordDenial notes that a vanished group is hidden if a broker has denied its description.
+func (h *hiddenGroups) recordDenial(now time.Time, name string, d kafka.DescribedGroup) {
+	if g := h.expected[name]; g != nil && kafka.IsUnauthorized(d.Err) {
 		g.denial = d.Err
 		g.due = now.Add(round.ACLCheckInterval)
-	default:
-		delete(h.expected, name)
-		h.lastDeleted = name
 	}
 }
 

@@ -134,7 +134,7 @@ func (p *Reader) findMoving(ctx context.Context, r *round.Round, coordinators []
 				continue
 			}
 			delete(p.listings, name)
-			p.hidden.record(r.Started, name, d)
+			p.hidden.recordDenial(r.Started, name, d)
 		}
 	}
 }
