@@ -45,6 +45,27 @@ func TestWhoIsBlamedForLag(t *testing.T) {
 	}
 }
 
+// TestFailedDiskWithHiddenTopic has offline replicas that are known for one topic only. At first, a shutdown explains them.
+func TestFailedDiskWithHiddenTopic(t *testing.T) {
+	visible := clustertest.OnBrokers("t", 1, 2, 1)
+	visible.Partitions[0].ISR = []int32{2}
+	visible.Partitions[0].Offline = []int32{1}
+	hidden := clustertest.OnBrokers("u", 1, 2, 1)
+	hidden.Partitions[0].ISR = []int32{2}
+	var tracker problems.Tracker
+	for poll, want := range []bool{false, false, false, true} {
+		s := clustertest.InRacks("--", visible, hidden)
+		s.Finished = s.Finished.Add(time.Duration(poll) * 30 * time.Second)
+		metadata, _ := s.Metadata.Get()
+		metadata.OfflineReplicasKnown = false
+		s.Problems, _, _ = tracker.Update(s)
+		got := slices.ContainsFunc(s.Problem(cluster.KeyReplicasLag).Claims, func(c cluster.Claim) bool { return c.ID == cluster.ClaimFailedDisk })
+		if got != want {
+			t.Errorf("poll %d: the disk is blamed: %t, want %t", poll, got, want)
+		}
+	}
+}
+
 func TestZooKeeperRulesOutRestart(t *testing.T) {
 	for age, want := range map[time.Duration]string{time.Minute: "restarted recently", time.Hour: "!restarted recently"} {
 		s := clustertest.InRacks("--", clustertest.OnBrokers("t", 1, 1, 2))
