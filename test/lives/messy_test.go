@@ -32,7 +32,6 @@ func (l *life) placeTopic(a arguments) {
 	t.Rate = usualRate
 	t.MinISR = min(2, len(brokers))
 	t.Retention = usualRetention
-	l.truth.placedTopics = append(l.truth.placedTopics, t.Name)
 	l.truth.allowMixedTopics(t)
 	for i := range brokers {
 		l.AddPartitionOn(t, slices.Concat(brokers[i:], brokers[:i]))

@@ -2,6 +2,7 @@ package lives
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -33,7 +34,14 @@ type trafficTruth struct {
 }
 
 func (t *truth) observeTraffic() {
-	for _, name := range slices.Compact(slices.Concat(values["TOPIC"], t.placedTopics)) {
+	names := slices.Concat(values["TOPIC"], slices.Collect(maps.Keys(t.traffic)))
+	for name, topic := range t.Topics {
+		if topic.Rate > 0 {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
 		known := cmp.Or(t.traffic[name], &trafficTruth{ends: map[*topic]int64{}})
 		t.traffic[name] = known
 		t.observeWrites(name, known)
