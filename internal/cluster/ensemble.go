@@ -70,6 +70,8 @@ type Server struct {
 	// Member is the ID of the member that has answered at this address. It is empty if that was not asked.
 	Member     string
 	Discovered bool // it is not configured
+	// HasJustFailed is true if a leader or follower has fallen silent so recently that the others may not have noticed.
+	HasJustFailed bool
 }
 
 // ErrNoCluster is the error if ZooKeeper has none of Kafka's data.
@@ -119,10 +121,42 @@ func (e *Ensemble) countedByLeader() (n int, known bool) {
 		s := &e.Servers[i]
 		synced, reported := s.Stats["zk_synced_followers"]
 		if s.Mode == ModeLeader && reported && (!votersKnown || int(s.Stats["zk_quorum_size"]) == voters) {
-			return 1 + int(synced-s.Stats["zk_synced_non_voting_followers"]), true
+			n = 1 + int(synced-s.Stats["zk_synced_non_voting_followers"])
+			// The leader counts a hung follower until syncLimit expires.
+			return min(n, max(n, e.ExpectedVoters())-e.countJustFailed()), true
 		}
 	}
 	return 0, false
+}
+
+func (e *Ensemble) countJustFailed() (n int) {
+	for i := range e.Servers {
+		if e.Servers[i].HasJustFailed && !e.HasNoVote(&e.Servers[i]) {
+			n++
+		}
+	}
+	return n
+}
+
+// AbsentVoters returns the number of servers that may have a vote, and are known not to serve.
+func (e *Ensemble) AbsentVoters() (n int) {
+	for i := range e.Servers {
+		s := &e.Servers[i]
+		isAbsent := !s.Mode.Serving() && s.Mode != ModeUnknown
+		if isAbsent && !e.HasNoVote(s) && !e.IsOutdated(s) {
+			n++
+		}
+	}
+	return n
+}
+
+// MayHaveLostQuorum reports whether some servers are still serving although the ensemble has just lost its majority, as
+// far as evenkeel can see. Until syncLimit expires, they keep their modes and even answer in a session.
+func (e *Ensemble) MayHaveLostQuorum() bool {
+	if !e.anyServes() || e.Stuck {
+		return false
+	}
+	return e.countJustFailed() > 0 && 2*e.AbsentVoters() >= e.ExpectedVoters()
 }
 
 // Retired reports whether ZooKeeper has no quorum and need not have one.
@@ -171,9 +205,12 @@ func (e *Ensemble) Leaders() (n int, known bool) {
 }
 
 // HasQuorum returns whether any server is part of a serving quorum. What a session experiences
-// counts more than what servers say. It is unknown if no server reports its mode, or if voters
-// that are not configured may form a quorum.
+// counts more than what servers say. It is unknown if no server reports its mode, if most voters have just
+// fallen silent, or if voters that are not configured may form a quorum.
 func (e *Ensemble) HasQuorum() (quorum, known bool) {
+	if e.MayHaveLostQuorum() {
+		return false, false
+	}
 	if e.Served {
 		return true, true
 	}

@@ -20,6 +20,9 @@ const (
 	// mntrPause is how long mntr is not sent to a server that does not allow it, which is the default
 	// since 3.5. Servers log each attempt.
 	mntrPause = 10 * time.Minute
+	// maxSyncLimit is how long the other servers may take to notice a hung one. That is syncLimit times tickTime, and
+	// usually 10 seconds.
+	maxSyncLimit = 2 * time.Minute
 )
 
 // EnsembleOptions are the options of an Ensemble. The zero value is valid.
@@ -91,6 +94,7 @@ func (e *Ensemble) Read(ctx context.Context) (*cluster.Ensemble, []cluster.Fault
 				out.Servers[i] = s.failed("", errs[i])
 			}
 			dropServerStats(&out.Servers[i])
+			s.followSilence(&out.Servers[i])
 			out.Servers[i].Member = known.Members[s.name]
 			out.Servers[i].Discovered = i >= len(e.configured)
 		})
@@ -123,6 +127,22 @@ type server struct {
 	last         cluster.Server // last response with a mode, or that it does not serve
 	shared       bool           // the address belongs to several servers
 	silentLeader bool           // see findSilentLeader
+
+	// wasVoting is true if the server was a leader or a follower in the last poll.
+	wasVoting bool
+	// failedAt is when a poll first found such a server unreachable.
+	failedAt time.Time
+}
+
+// followSilence sets HasJustFailed. A server that has never answered does not count: evenkeel's session is younger than
+// its silence, and it takes a quorum to grant one.
+func (s *server) followSilence(server *cluster.Server) {
+	isUnreachable := server.Mode == cluster.ModeUnreachable
+	if isUnreachable && s.wasVoting {
+		s.failedAt = time.Now()
+	}
+	s.wasVoting = server.Mode == cluster.ModeLeader || server.Mode == cluster.ModeFollower
+	server.HasJustFailed = isUnreachable && time.Since(s.failedAt) < maxSyncLimit
 }
 
 // read queries the mode and the statistics. The error may only concern the statistics.
