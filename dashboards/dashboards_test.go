@@ -411,7 +411,7 @@ func metrics(t *testing.T) map[string]metric {
 	}
 	// The page lists this metric without its type.
 	all := map[string]metric{"evenkeel_poll_failures_total": {kind: "counter"}}
-	rows := regexp.MustCompile(`(?m)^\| ([a-z0-9_]+) \| (gauge|counter|histogram|untyped) \| ([^|]*) \|`)
+	rows := regexp.MustCompile(`(?m)^\| ([a-z0-9_]+) \| (gauge|counter|histogram) \| ([^|]*) \|`)
 	for _, row := range rows.FindAllStringSubmatch(string(page), -1) {
 		all[row[1]] = metric{row[2], strings.Split(strings.ReplaceAll(strings.TrimSpace(row[3]), " ", ""), ",")}
 		if row[2] == "histogram" {

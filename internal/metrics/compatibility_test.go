@@ -33,7 +33,7 @@ func (clientGolang) Describe(chan<- *prometheus.Desc) {}
 
 func (clientGolang) Collect(ch chan<- prometheus.Metric) {
 	types := map[Type]prometheus.ValueType{
-		Gauge: prometheus.GaugeValue, Counter: prometheus.CounterValue, Untyped: prometheus.UntypedValue,
+		Gauge: prometheus.GaugeValue, Counter: prometheus.CounterValue,
 	}
 	for f, samples := range conformitySamples {
 		desc := prometheus.NewDesc(f.Name, f.Help, append([]string{ClusterLabel}, f.Labels...), nil)
@@ -67,6 +67,8 @@ func TestSameAsRegistry(t *testing.T) {
 		t.Errorf("got:\n%s\nwant:\n%s", exposition(t, expfmt.FmtText, got), exposition(t, expfmt.FmtText, want))
 	}
 	problems, err := promlint.New(strings.NewReader(conformityPage(t))).Lint()
+	// ZooKeeper's counters keep their names.
+	problems = slices.DeleteFunc(problems, func(p promlint.Problem) bool { return p.Metric == mntr.Name })
 	if err != nil || len(problems) > 0 {
 		t.Errorf("promlint: got %v, %v", problems, err)
 	}

@@ -23,7 +23,7 @@ var (
 	}
 	brokers = &Family{Name: "kafka_brokers", Type: Gauge, Help: "Brokers that are up."}
 	mntr    = &Family{
-		Name: "zk_some_line", Type: Untyped, Labels: []string{"zk_server"},
+		Name: "zk_some_line", Type: Counter, Labels: []string{"zk_server"},
 		Help: "The line \"some_line\" of mntr,\nas printed by C:\\zookeeper.",
 	}
 	order = []*Family{brokers, leader, shrinks, mntr}

@@ -20,13 +20,12 @@ type Type string
 const (
 	Gauge         Type = "gauge"
 	Counter       Type = "counter"
-	Untyped       Type = "untyped"
 	HistogramType Type = "histogram" // see Writer.Histogram
 )
 
 // Family declares a metric family. It must not be changed after its first use.
 type Family struct {
-	Name   string // must end in _total for counters
+	Name   string
 	Help   string // one sentence
 	Type   Type
 	Labels []string // without kafka_cluster

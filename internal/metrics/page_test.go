@@ -24,7 +24,7 @@ kafka_topic_partition_leader{kafka_cluster="prod",topic="t",partition="1"} -1
 kafka_isr_shrinks_total{kafka_cluster="prod",broker="1"} 7
 kafka_isr_shrinks_total{kafka_cluster="prod",broker="2"} 0
 # HELP zk_some_line The line "some_line" of mntr,\nas printed by C:\\zookeeper.
-# TYPE zk_some_line untyped
+# TYPE zk_some_line counter
 zk_some_line{kafka_cluster="prod",zk_server="zk1:2181"} 0.25
 `
 
@@ -39,7 +39,7 @@ func TestOpenMetricsPage(t *testing.T) {
 		"# HELP kafka_isr_shrinks_total", "# HELP kafka_isr_shrinks",
 		"# TYPE kafka_isr_shrinks_total", "# TYPE kafka_isr_shrinks",
 		`"some_line"`, `\"some_line\"`,
-		"untyped", "unknown",
+		"zk_some_line counter", "zk_some_line unknown",
 	).Replace(smallText)
 	var got strings.Builder
 	if err := NewPage(true, order, encode(t, "prod", emitSmall)).WriteText(&got); err != nil || got.String() != want {

@@ -20,7 +20,8 @@ func header(f *Family, openMetrics bool) string {
 		name = strings.TrimSuffix(name, "_total")
 		help = escapedInQuotes.Replace(f.Help)
 	}
-	if openMetrics && kind == Untyped {
+	// OpenMetrics rejects a counter whose samples do not end in _total.
+	if openMetrics && kind == Counter && name == f.Name {
 		kind = "unknown"
 	}
 	return "# HELP " + name + " " + help + "\n# TYPE " + name + " " + string(kind) + "\n"
