@@ -2,6 +2,7 @@ package zookeeper
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -216,6 +217,13 @@ const maxStats = 2000
 // unknownStat is ZooKeeper's value for an unknown size or count.
 const unknownStat = -1
 
+// prometheusStats maps the names of ZooKeeper's Prometheus metrics provider to those of the default one. Only summaries
+// have other names.
+var prometheusStats = map[string]string{
+	"zk_fsynctime_count": cluster.StatFsyncs,
+	"zk_fsynctime_sum":   cluster.StatFsyncMillis,
+}
+
 // setNumber sets a value if it is a finite number and its name is a valid metric name.
 func setNumber(stats map[string]float64, name, text string) {
 	v, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
@@ -223,7 +231,7 @@ func setNumber(stats map[string]float64, name, text string) {
 		return
 	}
 	if len(stats) < maxStats && !strings.ContainsFunc(name, notInMetricName) {
-		stats[name] = v
+		stats[cmp.Or(prometheusStats[name], name)] = v
 	}
 }
 
