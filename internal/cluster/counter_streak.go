@@ -7,6 +7,8 @@ const (
 	StatFsyncs      = "zk_cnt_fsynctime"
 	StatFsyncMillis = "zk_sum_fsynctime"
 	StatRejections  = "zk_connection_rejected"
+
+	StatDigestMismatches = "zk_digest_mismatches_count"
 )
 
 // sustainedSamples is how many bad samples make a fault sustained. A short burst can fall into two.
@@ -20,6 +22,8 @@ type CounterStreak struct {
 	Count float64 `json:"count,omitempty"`
 	// Millis is their total duration, if they have one.
 	Millis float64 `json:"millis,omitempty"`
+	// Zxid is the server's last transaction then. It is only set for digests.
+	Zxid uint64 `json:"zxid,omitempty"`
 	// Bad is the number of samples in the streak that have shown a fault.
 	Bad int `json:"bad,omitempty"`
 	// LastBad is the time of the last of these samples.

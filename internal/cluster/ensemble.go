@@ -65,8 +65,8 @@ type Server struct {
 	Stats   map[string]float64 // by their names in mntr; no release reports all of them
 	Err     error              // nil if Status is ServerOK
 	Shared  bool               // the address leads to several servers
-	// Epoch rises with each leader election. It is 0 if unknown.
-	Epoch int64
+	// Zxid is the ID of the last transaction that the server has applied. It is 0 if unknown.
+	Zxid uint64
 	// Member is the ID of the member that has answered at this address. It is empty if that was not asked.
 	Member     string
 	Discovered bool // it is not configured
@@ -76,6 +76,9 @@ type Server struct {
 
 // ErrNoCluster is the error if ZooKeeper has none of Kafka's data.
 var ErrNoCluster = errors.New("no Kafka cluster is registered")
+
+// Epoch is the upper half of the zxid, and rises with each leader election. It is 0 if unknown.
+func (s *Server) Epoch() int64 { return int64(s.Zxid >> 32) }
 
 // Up reports whether the server sent any valid response.
 func (s *Server) Up() bool {

@@ -116,6 +116,10 @@ type SavedHistory struct {
 	Fsyncs map[string]CounterStreak `json:"fsyncs,omitempty"`
 	// Rejections follows the connections that each ZooKeeper server rejects.
 	Rejections map[string]CounterStreak `json:"rejections,omitempty"`
+	// Znodes follows whether each ZooKeeper server has as many znodes as the others.
+	Znodes map[string]CounterStreak `json:"znodes,omitempty"`
+	// Digests follows whether the digest of each ZooKeeper server's data matches that of the others.
+	Digests map[string]CounterStreak `json:"digests,omitempty"`
 }
 
 // The roles that servers are elected to.

@@ -228,7 +228,7 @@ func (s *server) send(ctx context.Context, dial DialFunc, command string) cluste
 		Status:  cluster.ServerOK,
 		Version: reported.version,
 		Stats:   reported.stats,
-		Epoch:   reported.epoch,
+		Zxid:    reported.zxid,
 	}
 }
 

@@ -92,7 +92,7 @@ type status struct {
 	version string
 	mode    cluster.ServerMode
 	stats   map[string]float64
-	epoch   int64
+	zxid    uint64
 }
 
 func parseStatus(command string, reply []byte) (status, error) {
@@ -120,7 +120,7 @@ var srvrStats = map[string]string{
 	"Sent":        "zk_packets_sent",
 	"Connections": "zk_num_alive_connections",
 	"Outstanding": "zk_outstanding_requests",
-	"Node count":  "zk_znode_count",
+	"Node count":  cluster.StatZnodes,
 }
 
 // latencyNames are the three values of srvr's latency line, in milliseconds.
@@ -146,9 +146,8 @@ func parseSrvr(reply []byte) (status, error) {
 				return status{}, fmt.Errorf("%w: unknown mode %.40q", errBadReply, value)
 			}
 		case "Zxid":
-			// The upper half of a transaction ID is the epoch of the leader.
 			if zxid, err := strconv.ParseUint(value, 0, 64); err == nil {
-				r.epoch = int64(zxid >> 32)
+				r.zxid = zxid
 			}
 		case "Latency min/avg/max":
 			// Since 3.6 the average is a fraction.

@@ -54,10 +54,10 @@ func TestParseSrvr(t *testing.T) {
 	}
 }
 
-func TestParseSrvrEpoch(t *testing.T) {
+func TestParseSrvrZxid(t *testing.T) {
 	got, err := parseSrvr([]byte(recorded(t, "3.5.10", "srvr.txt")))
-	if err != nil || got.epoch != 2 {
-		t.Errorf("epoch %d and error %v, want 2", got.epoch, err)
+	if err != nil || got.zxid != 0x2000000a1 {
+		t.Errorf("zxid %#x and error %v, want 0x2000000a1", got.zxid, err)
 	}
 }
 

@@ -76,6 +76,8 @@ func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) {
 	h.SlowSince = followQueues(c.before.SlowSince, next, c.SlowQueue)
 	h.Fsyncs = followStreaks(c.before.Fsyncs, next, sampleFsyncs)
 	h.Rejections = followStreaks(c.before.Rejections, next, sampleRejections)
+	h.Znodes = followZnodes(c.before.Znodes, next)
+	h.Digests = followDigests(c.before.Digests, next)
 	c.before = *h
 }
 

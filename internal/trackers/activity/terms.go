@@ -82,7 +82,7 @@ func zooKeeperTerm(e *cluster.Ensemble) (term cluster.Term) {
 	}
 	for i := range e.Servers {
 		if s := &e.Servers[i]; s.Mode == cluster.ModeLeader {
-			return cluster.Term{Leader: s.Name, Epoch: s.Epoch}
+			return cluster.Term{Leader: s.Name, Epoch: s.Epoch()}
 		}
 	}
 	return term

@@ -1,0 +1,85 @@
+package activity
+
+import (
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// followZnodes counts the samples in which a ZooKeeper server had another number of znodes than most.
+func followZnodes(before map[string]cluster.CounterStreak, next *cluster.Snapshot) map[string]cluster.CounterStreak {
+	return followStreaks(before, next, func(last cluster.CounterStreak, server *cluster.Server, now time.Time) (cluster.CounterStreak, bool) {
+		votes := next.Ensemble.CompareZnodes(server)
+		return cluster.CounterStreak{At: now, Bad: countBad(last, votes)}, votes.IsOutvoted() || votes.IsConfirmed()
+	})
+}
+
+// countBad returns the length of a streak after a comparison. The streak stays as it is if that has shown nothing.
+func countBad(last cluster.CounterStreak, votes cluster.Votes) int {
+	switch {
+	case votes.IsOutvoted():
+		return last.Bad + 1
+	case votes.IsConfirmed():
+		return 0
+	default:
+		return last.Bad
+	}
+}
+
+// followDigests counts the samples in which digest mismatches have set a ZooKeeper server apart from most. The leader
+// computes the digests, so if its own data is wrong, all other servers count mismatches and the leader counts none.
+// Only a comparison over the same period shows that, so all servers are sampled together.
+func followDigests(before map[string]cluster.CounterStreak, next *cluster.Snapshot) map[string]cluster.CounterStreak {
+	if next.Ensemble == nil {
+		return nil
+	}
+	streaks := map[string]cluster.CounterStreak{}
+	isDue := true
+	for i := range next.Ensemble.Servers {
+		name := next.Ensemble.Servers[i].Name
+		if last, isFollowed := before[name]; isFollowed {
+			streaks[name] = last
+			isDue = isDue && next.Finished.Sub(last.At).Abs() >= sampleSpacing
+		}
+	}
+	if !isDue {
+		return streaks
+	}
+	replicas := next.Ensemble.Replicas()
+	votes := compareDigests(before, replicas)
+	for _, server := range replicas {
+		if count, isReported := server.Stats[cluster.StatDigestMismatches]; isReported {
+			bad := countBad(before[server.Name], votes[server.Name])
+			streaks[server.Name] = cluster.CounterStreak{At: next.Finished, Count: count, Zxid: server.Zxid, Bad: bad}
+		}
+	}
+	return streaks
+}
+
+// compareDigests divides servers into those that have counted mismatches since their last sample, and the others. A
+// server only checks digests when it applies a transaction, so the result omits those that have applied none.
+func compareDigests(before map[string]cluster.CounterStreak, servers []*cluster.Server) map[string]cluster.Votes {
+	var matching, mismatching []string
+	for _, server := range servers {
+		last, isFollowed := before[server.Name]
+		count, isReported := server.Stats[cluster.StatDigestMismatches]
+		if !isFollowed || !isReported {
+			continue
+		}
+		mismatches, _ := growth(last, cluster.CounterStreak{Count: count})
+		switch {
+		case mismatches > 0:
+			mismatching = append(mismatching, server.Name)
+		case server.Zxid != last.Zxid:
+			matching = append(matching, server.Name)
+		}
+	}
+	votes := map[string]cluster.Votes{}
+	for _, name := range matching {
+		votes[name] = cluster.Votes{Same: len(matching), Other: len(mismatching)}
+	}
+	for _, name := range mismatching {
+		votes[name] = cluster.Votes{Same: len(mismatching), Other: len(matching)}
+	}
+	return votes
+}
