@@ -178,6 +178,27 @@ func TestQuorumOfThree(t *testing.T) {
 	}
 }
 
+func TestQuorumAfterServersHaveHung(t *testing.T) {
+	e := inModes("leader unreachable unreachable unreachable")
+	e.Served = true
+	e.Servers[0].Stats = map[string]float64{"zk_synced_followers": 2, "zk_quorum_size": 3}
+	for i := range e.Servers {
+		e.Servers[i].Member = e.Servers[i].Name
+		e.Members = append(e.Members, cluster.Member{ID: e.Servers[i].Name, Voting: i < 3})
+	}
+	isKnown := func() bool {
+		_, known := e.HasQuorum()
+		return known
+	}
+	e.Servers[3].HasJustFailed = true
+	clustertest.Equal(t, "a server without a vote", isKnown(), true)
+	e.Servers[2].HasJustFailed = true
+	clustertest.Equal(t, "the last follower", isKnown(), false)
+	e.Served = false
+	e.Stuck = true
+	clustertest.Equal(t, "the leader does not answer either", isKnown(), true)
+}
+
 // TestVotersByAddress covers ensembles whose members and servers have different addresses.
 func TestVotersByAddress(t *testing.T) {
 	const unknown = -1
