@@ -72,6 +72,8 @@ type Server struct {
 	Discovered bool // it is not configured
 	// HasJustFailed is true if a leader or follower has fallen silent so recently that the others may not have noticed.
 	HasJustFailed bool
+	// MayHaveJustFailed is true if the server has never answered, and evenkeel has only just begun to query it.
+	MayHaveJustFailed bool
 }
 
 // ErrNoCluster is the error if ZooKeeper has none of Kafka's data.
@@ -134,7 +136,12 @@ func (e *Ensemble) countedByLeader() (n int, known bool) {
 
 func (e *Ensemble) countJustFailed() (n int) {
 	for i := range e.Servers {
-		if e.Servers[i].HasJustFailed && !e.HasNoVote(&e.Servers[i]) {
+		switch s := &e.Servers[i]; {
+		case e.HasNoVote(s):
+		case s.HasJustFailed:
+			n++
+		// evenkeel's session is younger than such a silence, and it takes a quorum to grant one.
+		case s.MayHaveJustFailed && !e.Served:
 			n++
 		}
 	}
@@ -146,7 +153,7 @@ func (e *Ensemble) AbsentVoters() (n int) {
 	for i := range e.Servers {
 		s := &e.Servers[i]
 		isAbsent := !s.Mode.Serving() && s.Mode != ModeUnknown
-		if isAbsent && !e.HasNoVote(s) && !e.IsOutdated(s) {
+		if isAbsent && !e.HasNoVote(s) && !e.HasLeft(s) {
 			n++
 		}
 	}

@@ -60,7 +60,7 @@ func (e *Ensemble) setServers(names []string) {
 	e.servers = nil
 	onHost := make(map[string]int)
 	for _, name := range names {
-		s := &server{name: name}
+		s := &server{name: name, added: time.Now()}
 		if i := slices.IndexFunc(before, func(s *server) bool { return s.name == name }); i >= 0 {
 			s = before[i]
 			before = slices.Delete(before, i, i+1)
@@ -132,17 +132,20 @@ type server struct {
 	wasVoting bool
 	// failedAt is when a poll first found such a server unreachable.
 	failedAt time.Time
+	// added is when evenkeel began to query the server.
+	added time.Time
 }
 
-// followSilence sets HasJustFailed. A server that has never answered does not count: evenkeel's session is younger than
-// its silence, and it takes a quorum to grant one.
+// followSilence sets HasJustFailed and MayHaveJustFailed.
 func (s *server) followSilence(server *cluster.Server) {
-	isUnreachable := server.Mode == cluster.ModeUnreachable
-	if isUnreachable && s.wasVoting {
-		s.failedAt = time.Now()
+	if server.Mode == cluster.ModeUnreachable {
+		if s.wasVoting {
+			s.failedAt = time.Now()
+		}
+		server.HasJustFailed = time.Since(s.failedAt) < maxSyncLimit
+		server.MayHaveJustFailed = s.last.Mode == "" && time.Since(s.added) < maxSyncLimit
 	}
 	s.wasVoting = server.Mode == cluster.ModeLeader || server.Mode == cluster.ModeFollower
-	server.HasJustFailed = isUnreachable && time.Since(s.failedAt) < maxSyncLimit
 }
 
 // read queries the mode and the statistics. The error may only concern the statistics.
