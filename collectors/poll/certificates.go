@@ -55,7 +55,7 @@ func describeCertificates(chain []*x509.Certificate) (described []cluster.Certif
 func (r *pollState) addCertificates() {
 	cfg := &r.reader.cfg
 	zooKeeper := cmp.Or(cfg.ZooKeeper, &config.ZooKeeper{})
-	servers := slices.Concat(zooKeeper.Servers, r.reader.discovery.Known().Discovered())
+	servers := slices.Concat(zooKeeper.Servers, r.reader.zooKeeper.Discovery.Known().Discovered())
 	addresses := slices.Clone(servers)
 	for i := range r.Brokers {
 		addresses = append(addresses, r.Brokers[i].Address)

@@ -91,7 +91,7 @@ func TestHungDisk(t *testing.T) {
 			clustertest.Equal(t, "records", b.EndToEnd.Sent, sent)
 			clustertest.Equal(t, "the second write has waited", b.EndToEnd.Waiting > 10*time.Minute, true)
 			time.Sleep(2 * time.Hour)
-			clustertest.Equal(t, "blocked in the end", disk.blocked.Load(), 3)
+			clustertest.Equal(t, "blocked in the end", disk.blocked.Load(), 2)
 
 			last := p
 			p = New(opts)
@@ -103,7 +103,7 @@ func TestHungDisk(t *testing.T) {
 			last.of(1, func(b *broker) { lastSent = b.lastSent })
 			last.noteRecovery(1, lastSent)
 			time.Sleep(time.Minute)
-			clustertest.Equal(t, "blocked by the next hang", disk.blocked.Load(), 5)
+			clustertest.Equal(t, "blocked by the next hang", disk.blocked.Load(), 4)
 		})
 	}
 }

@@ -101,6 +101,10 @@ type Ensemble struct {
 	// Optional is true if all brokers have migrated to KRaft, so that ZooKeeper may be stopped.
 	// Without a quorum, nothing else is known about the ensemble then.
 	Optional bool
+	// IsFound is true if the servers are those in a broker's zookeeper.connect, because none are configured.
+	IsFound bool
+	// Unconfirmed contains the further addresses in it, which have never shown the ID of the cluster.
+	Unconfirmed []string
 }
 
 // ServingVoters returns the number of serving leaders, followers and standalone servers that have

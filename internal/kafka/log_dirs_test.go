@@ -31,8 +31,8 @@ func TestLogDirsOfHungDisk(t *testing.T) {
 			}
 			time.Sleep(time.Minute)
 		}
-		if got := blocked.Load(); got != 3 {
-			t.Errorf("%d threads are blocked, want two at first and another after an hour", got)
+		if got := blocked.Load(); got != 2 {
+			t.Errorf("%d threads are blocked, want two", got)
 		}
 		close(recovered)
 		synctest.Wait()
@@ -90,7 +90,7 @@ func testLogDirsWaitEnds(t *testing.T, dialHangs bool) {
 
 // TestThreadLimit has a broker that closes each connection instead of responding, and a new client for each request.
 func TestThreadLimit(t *testing.T) {
-	for delay, want := range map[time.Duration]int32{0: 24, 2 * time.Second: maxUnanswered, 10 * time.Minute: maxUnanswered} {
+	for delay, want := range map[time.Duration]int32{0: 24, 2 * time.Second: 2, 10 * time.Minute: 2} {
 		fakenet.Test(t, func(t *testing.T) {
 			var received atomic.Int32
 			f := newKRaftBrokerOn(t, listenInMemory(t), func(fakeRequest) fakeResponse {
@@ -104,7 +104,7 @@ func TestThreadLimit(t *testing.T) {
 				_, err := c.LogDirs(t.Context(), f.node(0))
 				c.Close()
 				if i == 2 && errors.Is(err, ErrWithheld) != (delay > 0) {
-					t.Errorf("closed after %v: got %v within the first hour", delay, err)
+					t.Errorf("closed after %v: got %v for the third request", delay, err)
 				}
 				time.Sleep(20 * time.Minute)
 			}

@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/blocked"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -23,11 +25,10 @@ const (
 )
 
 const (
-	// maxUnanswered is how many threads one kind of request may block, and maxBlocked both together. The default is eight.
-	maxUnanswered = 3
+	// maxUnanswered is how many threads one kind of request may block if the disks only seem to have recovered, and
+	// maxBlocked is the same for both kinds together. The default is eight.
+	maxUnanswered = blocked.MaxPerBroker + 1
 	maxBlocked    = 5
-	// lastRequestDelay is how long the last request of a kind is held back.
-	lastRequestDelay = time.Hour
 	// A request that fails within rejectionTime was rejected, and is not waiting for a disk.
 	rejectionTime = time.Second
 )
@@ -41,54 +42,132 @@ var ErrWithheld = errors.New("request not sent, because earlier ones may still b
 type ThreadLimit struct {
 	mu     sync.Mutex
 	counts [DiskWrite + 1]map[int32]cluster.Unanswered
+	// store has the counts of [DiskUsage], if it is set. Only one instance runs the probe, so writes are not shared.
+	store     *blocked.Store
+	clusterID string
 }
 
-// Restore replaces the counts of a kind.
+// Share moves the counts of [DiskUsage] to a store.
+func (l *ThreadLimit) Share(store *blocked.Store, clusterID string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.store == nil && len(l.counts[DiskUsage]) > 0 {
+		store.Update(clusterID, func(r *blocked.Requests) {
+			maps.Copy(l.counts[DiskUsage], r.LogDirs)
+			r.LogDirs = maps.Clone(l.counts[DiskUsage])
+		})
+	}
+	l.store = store
+	l.clusterID = clusterID
+}
+
+// update calls change with the current counts of a kind, which are not nil.
+func (l *ThreadLimit) update(kind DiskRequest, change func(counts map[int32]cluster.Unanswered)) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	apply := func(current map[int32]cluster.Unanswered) {
+		counts := map[int32]cluster.Unanswered{}
+		maps.Copy(counts, current)
+		l.counts[kind] = counts
+		maps.DeleteFunc(counts, func(_ int32, u cluster.Unanswered) bool { return time.Since(u.Last) >= blocked.MaxAge })
+		change(counts)
+		maps.DeleteFunc(counts, func(_ int32, u cluster.Unanswered) bool { return u.Count == 0 })
+	}
+	if kind != DiskUsage || l.store == nil {
+		apply(l.counts[kind])
+		return
+	}
+	l.store.Update(l.clusterID, func(r *blocked.Requests) {
+		apply(r.LogDirs)
+		r.LogDirs = maps.Clone(l.counts[kind])
+	})
+}
+
+// Restore replaces the counts of a kind that are not shared.
 func (l *ThreadLimit) Restore(kind DiskRequest, saved map[int32]cluster.Unanswered) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.counts[kind] = maps.Clone(saved)
 }
 
-// Save returns the counts of a kind.
+// Save returns the last known counts of a kind.
 func (l *ThreadLimit) Save(kind DiskRequest) map[int32]cluster.Unanswered {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return maps.Clone(l.counts[kind])
 }
 
-// Observe forgets the brokers that were removed, and the requests to those that have restarted since.
+// Observe forgets the brokers that were removed, and the requests to those that have restarted since. It notes which
+// of the others are writing messages.
 func (l *ThreadLimit) Observe(s *cluster.Snapshot) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, brokers := range l.counts {
-		for id, u := range brokers {
-			switch b := s.Broker(id); {
-			case b == nil && s.Registrations.OK():
-				delete(brokers, id)
-			case b == nil, !b.Probe.Connected.After(u.First):
-				// A broker that has kept its connection has only registered again.
-			case s.Starts[cluster.NodeName(id)].After(u.Last):
-				// A request may have gone to the new process before a poll found the restart.
-				brokers[id] = cluster.Unanswered{Count: 1, First: s.Finished, Last: s.Finished}
-			}
+	for _, kind := range []DiskRequest{DiskUsage, DiskWrite} {
+		if len(l.Save(kind)) == 0 {
+			continue
 		}
+		l.update(kind, func(counts map[int32]cluster.Unanswered) {
+			for id, u := range counts {
+				counts[id] = observeBroker(s, id, u)
+			}
+		})
 	}
+}
+
+func observeBroker(s *cluster.Snapshot, id int32, u cluster.Unanswered) cluster.Unanswered {
+	b := s.Broker(id)
+	if b == nil && s.Registrations.OK() {
+		return cluster.Unanswered{}
+	}
+	// A broker that has kept its connection has only registered again.
+	if b != nil && b.Probe.Connected.After(u.First) && s.Starts[cluster.NodeName(id)].After(u.Last) {
+		// A request may have gone to the new process before a poll found the restart.
+		return cluster.Unanswered{Count: 1, First: s.Finished, Last: s.Finished}
+	}
+	// A sum is only needed for the last request, and changes with every poll.
+	if u.Count != blocked.MaxPerBroker {
+		return u
+	}
+	ends := sumOfEnds(s, id)
+	if u.Ends > 0 && ends > u.Ends {
+		u.Written = s.Finished
+	}
+	u.Ends = ends
+	return u
+}
+
+// sumOfEnds returns a number that rises when a broker writes messages, or 0 if it is unknown. It is unknown while one of
+// its replicas is out of sync, which may be on another disk.
+func sumOfEnds(s *cluster.Snapshot, broker int32) (sum int64) {
+	metadata, ok := s.Metadata.Get()
+	if !ok || len(s.Outcomes[cluster.SourceOffsets].Faults) > 0 {
+		return 0
+	}
+	for _, p := range metadata.Partitions() {
+		if !slices.Contains(p.Replicas, broker) {
+			continue
+		}
+		if !p.InISR(broker) {
+			return 0
+		}
+		sum += p.End.Int() + 1
+	}
+	return sum
 }
 
 // Check returns a broker's count, and an error if no request may be sent now.
 func (l *ThreadLimit) Check(kind DiskRequest, broker int32) (unanswered int, err error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.counts[kind][broker].Count, l.checkLocked(kind, broker)
+	l.update(kind, func(counts map[int32]cluster.Unanswered) {
+		unanswered = counts[broker].Count
+		err = l.checkLocked(kind, broker)
+	})
+	return unanswered, err
 }
 
 func (l *ThreadLimit) checkLocked(kind DiskRequest, broker int32) error {
 	u := l.counts[kind][broker]
-	blocked := l.counts[DiskUsage][broker].Count + l.counts[DiskWrite][broker].Count
-	// The last request is the last chance to notice a recovery, so it is not spent as soon as a connection closes.
-	isEarly := u.Count == maxUnanswered-1 && time.Since(u.Last).Abs() < lastRequestDelay
-	if isEarly || u.Count >= maxUnanswered || blocked >= maxBlocked {
+	total := l.counts[DiskUsage][broker].Count + l.counts[DiskWrite][broker].Count
+	// The last request is the last chance to notice a recovery. The page cache takes writes in the first minutes of a hang.
+	lacksWrites := u.Count == blocked.MaxPerBroker && u.Written.Sub(u.Last) < blocked.RetryDelay
+	if lacksWrites || u.Count >= maxUnanswered || total >= maxBlocked {
 		return fmt.Errorf("%w: %w", ErrWithheld, os.ErrDeadlineExceeded)
 	}
 	return nil
@@ -101,31 +180,18 @@ func (l *ThreadLimit) Reset(kind DiskRequest, broker int32) {
 
 // add counts a request if the limit allows it.
 func (l *ThreadLimit) add(kind DiskRequest, broker int32, sent time.Time) (before cluster.Unanswered, err error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	before = l.counts[kind][broker]
-	if err := l.checkLocked(kind, broker); err != nil {
-		return before, err
-	}
-	l.setLocked(kind, broker, cluster.Unanswered{Count: before.Count + 1, First: cmp.Or(before.First, sent), Last: sent})
-	return before, nil
+	l.update(kind, func(counts map[int32]cluster.Unanswered) {
+		before = counts[broker]
+		err = l.checkLocked(kind, broker)
+		if err == nil {
+			counts[broker] = cluster.Unanswered{Count: before.Count + 1, First: cmp.Or(before.First, sent), Last: sent}
+		}
+	})
+	return before, err
 }
 
 func (l *ThreadLimit) set(kind DiskRequest, broker int32, u cluster.Unanswered) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.setLocked(kind, broker, u)
-}
-
-func (l *ThreadLimit) setLocked(kind DiskRequest, broker int32, u cluster.Unanswered) {
-	if u.Count == 0 {
-		delete(l.counts[kind], broker)
-		return
-	}
-	if l.counts[kind] == nil {
-		l.counts[kind] = map[int32]cluster.Unanswered{}
-	}
-	l.counts[kind][broker] = u
+	l.update(kind, func(counts map[int32]cluster.Unanswered) { counts[broker] = u })
 }
 
 // sendWithinLimit calls send, unless that would exceed the client's [ThreadLimit]. The connection must be ready.

@@ -72,6 +72,22 @@ func (s *Session) Brokers(ctx context.Context) (*Brokers, error) {
 	return b, nil
 }
 
+// ClusterID returns the ID of the Kafka cluster, or "" if there is none. It sets no watch.
+func (s *Session) ClusterID(ctx context.Context) (string, error) {
+	return readParsed(ctx, s, clusterIDPath, &faults{}, parseClusterID)
+}
+
+// BrokerIDs returns the registered brokers. It sets no watch.
+func (s *Session) BrokerIDs(ctx context.Context) (ids []int32, err error) {
+	listed, err := s.list(ctx, idsPath)
+	for _, name := range listed.children {
+		if id, err := parseID(name); err == nil {
+			ids = append(ids, id)
+		}
+	}
+	return ids, err
+}
+
 func (s *Session) readControllerAndMode(ctx context.Context, b *Brokers, f *faults) (err error) {
 	b.Controller, b.KRaft, err = s.readController(ctx)
 	if err != nil {

@@ -53,6 +53,9 @@ func NewDiscovery(opts SessionOptions, saved cluster.KnownServers) *Discovery {
 
 // Close ends a running search.
 func (d *Discovery) Close() {
+	if d == nil {
+		return
+	}
 	d.stop()
 	d.searches.Wait()
 }

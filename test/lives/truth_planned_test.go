@@ -130,7 +130,7 @@ func (t *truth) sees(n node) bool {
 	case n.broker != nil:
 		return t.hasReplicas(n.broker)
 	case t.isServer(n):
-		return t.IsZooKeeperConfigured && t.UsesZooKeeper()
+		return t.watchesServers() && t.UsesZooKeeper()
 	default:
 		return t.Identity.Quorum && !t.fails(nil, simulation.DescribeQuorum) && !t.DeniesDescribe()
 	}

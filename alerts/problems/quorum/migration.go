@@ -38,7 +38,7 @@ func checkMigration(d *detect.Detector) {
 
 func seesMigration(d *detect.Detector, _ *cluster.Problem) bool {
 	// Without ZooKeeper in the configuration, the problem could never resolve.
-	if d.Snapshot.Ensemble == nil {
+	if !cluster.HasConfiguredZooKeeper(d.Snapshot) {
 		return true
 	}
 	// The modes of the brokers expire, so an unreadable cluster can look as if no migration were running.

@@ -36,7 +36,7 @@ func replaceData(server *cluster.Server) advice.Advice {
 	return advice.Join(
 		advice.Do("back up ZooKeeper", "Back up the version-2 directories in dataDir and dataLogDir on all ZooKeeper servers."),
 		advice.DataLoss("only copy of znodes", "The majority is not always right. Compare the servers' znodes first: any that only server %s has will be LOST.", server.Name),
-		advice.Do("stop diverged server", "Check that all other servers are serving. Then stop server %s, and wait until one of the others is the leader.", server.Name),
+		advice.Do("stop diverged server", "Check that all other servers are serving. Then stop server %s, and wait until another server is the leader.", server.Name),
 		advice.Do("replace server data", "Move its version-2 directories aside, leave the myid file in place, and start the server. It copies the leader's data."),
 		explain.KeepZooKeeperData,
 		advice.Do("write to ZooKeeper", "If the problem stays, connect once with zkCli.sh. The servers only compare their digests after a transaction."),

@@ -1,8 +1,6 @@
 package self
 
 import (
-	"cmp"
-
 	"github.com/evenkeel/evenkeel/alerts/alert"
 	"github.com/evenkeel/evenkeel/alerts/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -58,13 +56,18 @@ func checkUnconfirmed(d *detect.Detector) {
 	d.AddFinding(p)
 }
 
+var hideNote = advice.Or(advice.Do("hide note", "To turn this note off, use --kafka.hide-zookeeper-note."))
+
 func showsZooKeeperNote(s *cluster.Snapshot) bool {
-	return s.ZooKeeperCheck != nil && !s.ZooKeeperCheck.HidesNote
+	return s.Ensemble == nil && s.ZooKeeperCheck != nil && !s.ZooKeeperCheck.HidesNote
 }
 
 // checkUnmonitoredZooKeeper adds a note that says what evenkeel cannot see without zookeeper.servers.
 func checkUnmonitoredZooKeeper(d *detect.Detector) {
 	s := d.Snapshot
+	if e := s.Ensemble; e != nil && len(e.Unconfirmed) > 0 {
+		addUnconfirmedServers(d, e)
+	}
 	if !showsZooKeeperNote(s) {
 		return
 	}
@@ -75,11 +78,19 @@ func checkUnmonitoredZooKeeper(d *detect.Detector) {
 		Reason:  "this cluster uses ZooKeeper, and zookeeper.servers is not set",
 		Effects: []cluster.Effect{{Text: "evenkeel does not see failed or slow ZooKeeper servers, and can miss short ISR shrinks"}},
 		Advice: advice.Join(
-			advice.Do("set ZooKeeper servers", "Start evenkeel with --zookeeper.servers=%s, or set zookeeper.servers in its configuration.",
-				cmp.Or(c.Connect, "HOST:PORT,... as in the brokers' zookeeper.connect")),
-			advice.Or(advice.Do("hide note", "To turn this note off, use --kafka.hide-zookeeper-note.")),
+			advice.Do("set ZooKeeper servers", "Start evenkeel with --zookeeper.servers=HOST:PORT,... as in the brokers' zookeeper.connect, "+
+				"or set zookeeper.servers in its configuration."),
+			hideNote,
 		),
 	}}
+	if c.Connect != "" {
+		p.Reason = "no server in the brokers' zookeeper.connect has shown evenkeel the ID of this cluster"
+		p.Advice = advice.Join(
+			advice.Do("set ZooKeeper servers", "Let evenkeel connect to these servers. If they need other addresses, TLS or credentials, "+
+				"adapt --zookeeper.servers=%s, or set zookeeper.servers in its configuration.", c.Connect),
+			hideNote,
+		)
+	}
 	switch {
 	case kafka.IsUnauthorized(c.Err):
 		p.Effects = append(p.Effects, cluster.Effect{Text: "without DescribeConfigs on a topic, it would not notice a complete outage of ZooKeeper either"})
@@ -94,6 +105,25 @@ func checkUnmonitoredZooKeeper(d *detect.Detector) {
 	}
 	p.SetCause("", c.Err)
 	d.AddFinding(p)
+}
+
+// addUnconfirmedServers adds a note on addresses in zookeeper.connect that may be out of date, or out of evenkeel's reach.
+func addUnconfirmedServers(d *detect.Detector, e *cluster.Ensemble) {
+	if voters, isKnown := e.Voters(); isKnown && len(e.Servers) >= voters {
+		return
+	}
+	var servers cluster.Names
+	for _, server := range e.Unconfirmed {
+		servers.Add(server)
+	}
+	d.Add(cluster.Problem{
+		Severity: cluster.SeverityInfo, Visibility: true,
+		Text:    "Some ZooKeeper servers are not monitored",
+		Reason:  "they are in the brokers' zookeeper.connect, but have never shown evenkeel the ID of this cluster",
+		Effects: []cluster.Effect{servers.Effect("evenkeel does not see whether they are running")},
+		Advice: advice.Do("set ZooKeeper servers", "Check that they are running, and that evenkeel can reach them. "+
+			"If they have been replaced, set zookeeper.servers to the current ones."),
+	})
 }
 
 func seesUnconfirmed(d *detect.Detector, _ *cluster.Problem) bool {

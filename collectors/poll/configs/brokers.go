@@ -70,9 +70,6 @@ func (p *Reader) readBrokerConfigs(ctx context.Context, r *round.Round, n kafka.
 		sessionKey = sessionTimeoutKeyKRaft
 	}
 	keys := []string{offsetsRetentionKey, transactionTimeoutKey, replicaLagTimeKey, processRolesKey, leaderRebalanceKey, sessionKey}
-	if readsZooKeeper(r, n) {
-		keys = append(keys, zooKeeperConnectKey)
-	}
 	values, err := r.Kafka.BrokerConfigs(ctx, n, slices.AppendSeq(keys, maps.Values(cluster.ReplicationFactorKeys))...)
 	shared := &p.shared
 	shared.store(r.Started, values, err)

@@ -2,6 +2,7 @@ package round
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -42,4 +43,15 @@ type Configs interface {
 	TransactionTimeout() time.Duration
 	HasTopic(topic string) bool
 	IsLocal(topic, release string) bool
+	ReadableTopic(metadata *cluster.TopicMetadata) (string, error)
+	RecordDenial(t *cluster.Topic, denial cluster.Fault)
+}
+
+// ErrHeldBack means that a request was not sent, because it could block a thread of the broker.
+var ErrHeldBack = errors.New("request not sent, because ZooKeeper may be down")
+
+// ConfigLimit sends requests for topic configs, which block a thread of a broker while it cannot reach ZooKeeper.
+type ConfigLimit interface {
+	AllowsTopicConfigs(r *Round, n kafka.Node) bool
+	TopicConfigs(ctx context.Context, r *Round, n kafka.Node, topics []string, keys ...string) (map[string]map[string]string, map[string]error, error)
 }

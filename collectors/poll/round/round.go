@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/blocked"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
@@ -35,6 +36,9 @@ type Round struct {
 	// ZooKeeper is nil unless it is configured.
 	ZooKeeper ZooKeeper
 	Configs   Configs
+	// ConfigLimit has to send all requests for topic configs.
+	ConfigLimit ConfigLimit
+	Blocked     *blocked.Store
 
 	// KnownBrokers has what each broker reported when it last responded. It must not be changed.
 	KnownBrokers activity.KnownBrokers
@@ -92,6 +96,12 @@ func Answering(s *cluster.Snapshot) (nodes []kafka.Node) {
 // AnsweringWith is like [Answering], but only returns the brokers that have a capability.
 func (r *Round) AnsweringWith(has func(kafka.Identity) bool) []kafka.Node {
 	return slices.DeleteFunc(Answering(r.Snapshot), func(n kafka.Node) bool { return !has(r.Kafka.Identity(n)) })
+}
+
+// ReadsZooKeeperUnseen reports whether a broker needs ZooKeeper for topic configs, while evenkeel does not read the
+// brokers' registrations there.
+func (r *Round) ReadsZooKeeperUnseen(n kafka.Node) bool {
+	return r.ZooKeeper == nil && r.Kafka.Identity(n).Mode == cluster.ModeZooKeeper
 }
 
 // MayAskForOffsets reports whether a further request for offsets is likely to get an answer from the right broker.

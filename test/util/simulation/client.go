@@ -14,6 +14,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
@@ -117,21 +118,27 @@ type client struct {
 	// states contains the next value of States for each watched partition.
 	states   map[*Partition][]cluster.LeaderAndISR
 	signaled time.Time
-	// blockedThreads counts the requests that are waiting for ZooKeeper.
-	blockedThreads int
+	sender   string
 }
 
 // Connector returns how a reader gets its clients. OnRequest is called at the start of each request of a poll, with
 // the cluster locked.
-func (c *Cluster) Connector(onRequest func()) poll.Connector {
+func (c *Cluster) Connector(onRequest func()) poll.Connector { return c.ConnectorOf("", onRequest) }
+
+// ConnectorOf is like Connector, and names the sender of each [BlockedThread].
+func (c *Cluster) ConnectorOf(sender string, onRequest func()) poll.Connector {
 	return func(notify func(cluster.Trigger)) poll.Clients {
 		c.Lock()
 		defer c.Unlock()
 		brokers := c.newClient(notify, onRequest)
+		brokers.sender = sender
 		clients := poll.Clients{Brokers: brokers, Elections: c.newClient(func(cluster.Trigger) {}, func() {})}
+		clients.ZooKeeper = func(cfg config.ZooKeeper, _ cluster.KnownServers) poll.ZooKeeperClients {
+			z := zooKeeperClient{brokers, cfg.Servers}
+			return poll.ZooKeeperClients{Ensemble: z, Session: z, Close: func() {}}
+		}
 		if c.IsZooKeeperConfigured {
-			clients.Ensemble = zooKeeperClient{brokers}
-			clients.Registry = zooKeeperClient{brokers}
+			clients.Registry = zooKeeperClient{brokers, ZooKeeperServers}
 		}
 		return clients
 	}

@@ -245,7 +245,7 @@ func (c *client) TopicConfigs(
 		// A broker checks the ACLs before it reads ZooKeeper.
 		isAllowed := func(name string) bool { return !c.Denies("config", name) }
 		if c.lacksZooKeeper(b) && slices.ContainsFunc(topics, isAllowed) {
-			c.blockThread()
+			c.blockThread(b)
 			return nil, ErrHangs
 		}
 		all := c.topicSettings(topics)

@@ -16,7 +16,10 @@ import (
 var ZooKeeperServers = []string{"zk0:2181", "zk1:2181", "zk2:2181"}
 
 // zooKeeperClient has the session of one reader.
-type zooKeeperClient struct{ client *client }
+type zooKeeperClient struct {
+	client  *client
+	servers []string
+}
 
 // fireWatches notifies the readers that watch znodes.
 func (c *Cluster) fireWatches() {
@@ -80,7 +83,11 @@ func (z zooKeeperClient) FollowStates(metadata *cluster.TopicMetadata) bool {
 func znodeRequest[T any](ctx context.Context, z zooKeeperClient, kind Request, answer func(*Cluster) T) (T, error) {
 	c := z.client.Cluster
 	return roundTrip(ctx, z.client, "ZooKeeper", c.Latency, func() (none T, err error) {
-		if !c.ZooKeeper.HasMajority() {
+		if c.IsZooKeeperOutOfReach {
+			return none, ErrHangs
+		}
+		runs := func(server string) bool { return c.ZooKeeper.Voters[slices.Index(ZooKeeperServers, server)].Runs() }
+		if !c.ZooKeeper.HasMajority() || !slices.ContainsFunc(z.servers, runs) {
 			return none, syscall.ECONNREFUSED
 		}
 		if failure, fails := c.Failures[kind]; fails {
@@ -91,7 +98,7 @@ func znodeRequest[T any](ctx context.Context, z zooKeeperClient, kind Request, a
 }
 
 func (z zooKeeperClient) Read(ctx context.Context) (*cluster.Ensemble, []cluster.Fault) {
-	e, faults := z.client.queryServers()
+	e, faults := z.client.queryServers(z.servers)
 	if slices.ContainsFunc(e.Servers, func(s cluster.Server) bool { return s.Status == cluster.ServerTimeout }) {
 		select {
 		case <-ctx.Done():
@@ -101,7 +108,7 @@ func (z zooKeeperClient) Read(ctx context.Context) (*cluster.Ensemble, []cluster
 	return e, faults
 }
 
-func (c *Cluster) queryServers() (*cluster.Ensemble, []cluster.Fault) {
+func (c *Cluster) queryServers(names []string) (*cluster.Ensemble, []cluster.Fault) {
 	c.Lock()
 	defer c.Unlock()
 	e := &cluster.Ensemble{}
@@ -109,6 +116,13 @@ func (c *Cluster) queryServers() (*cluster.Ensemble, []cluster.Fault) {
 	for i, v := range c.ZooKeeper.Voters {
 		s := cluster.Server{Name: ZooKeeperServers[i], Address: ZooKeeperServers[i], Mode: cluster.ModeFollower, Status: cluster.ServerOK}
 		switch {
+		case !slices.Contains(names, s.Name):
+			continue
+		case c.IsZooKeeperOutOfReach:
+			s.Mode = cluster.ModeUnreachable
+			s.Status = cluster.ServerTimeout
+			s.Err = context.DeadlineExceeded
+			faults = append(faults, cluster.Fault{Target: s.Name, Reason: string(s.Status), Err: s.Err})
 		case !v.Runs():
 			s.Mode = cluster.ModeUnreachable
 			s.Status, s.Err = c.serverError(v)
@@ -135,6 +149,21 @@ func (c *Cluster) queryServers() (*cluster.Ensemble, []cluster.Fault) {
 
 func (z zooKeeperClient) Members(ctx context.Context) ([]cluster.Member, error) {
 	return znodeRequest(ctx, z, "", func(*Cluster) []cluster.Member { return nil })
+}
+
+func (z zooKeeperClient) ClusterID(ctx context.Context) (string, error) {
+	return znodeRequest(ctx, z, "", func(*Cluster) string { return clusterID })
+}
+
+func (z zooKeeperClient) BrokerIDs(ctx context.Context) ([]int32, error) {
+	return znodeRequest(ctx, z, "", func(c *Cluster) (ids []int32) {
+		for _, b := range c.Brokers {
+			if c.hasZnode(b) {
+				ids = append(ids, b.ID)
+			}
+		}
+		return ids
+	})
 }
 
 func (z zooKeeperClient) Brokers(ctx context.Context) (*zookeeper.Brokers, error) {
@@ -261,7 +290,7 @@ func (z zooKeeperClient) ElectPreferred(ctx context.Context, requested map[strin
 	z.client.noteElection(requested, true)
 	// An election shares the session with the polls, but is not one of their requests.
 	elector := client{Cluster: z.client.Cluster, onRequest: func() {}}
-	lost, err := znodeRequest(ctx, zooKeeperClient{&elector}, ElectLeaders, func(c *Cluster) error {
+	lost, err := znodeRequest(ctx, zooKeeperClient{&elector, z.servers}, ElectLeaders, func(c *Cluster) error {
 		_, err := c.elect(w, requested)
 		// The controller deletes the znode whatever the results are.
 		w.IsConfirmed = false

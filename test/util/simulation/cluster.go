@@ -53,6 +53,10 @@ type Cluster struct {
 	IsMigrating bool
 	// IsZooKeeperConfigured is true if new readers get the addresses of ZooKeeper.
 	IsZooKeeperConfigured bool
+	// IsZooKeeperOutOfReach is true if a firewall drops what evenkeel sends to ZooKeeper.
+	IsZooKeeperOutOfReach bool
+	// BlockedThreads contains those of the current outage of ZooKeeper, the oldest first.
+	BlockedThreads []BlockedThread
 	// HasZooKeeperUptime is true for ZooKeeper 3.6 and later. Only the oldest Kafka release runs with an earlier one.
 	HasZooKeeperUptime bool
 
