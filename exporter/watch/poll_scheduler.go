@@ -15,8 +15,9 @@ const (
 	maxGap = 5 * time.Second
 	// retryGap is the time from a poll that did not read everything to the next one.
 	retryGap = 5 * time.Second
-	// fencingGap is the time between two polls that look for the end of a broker's session.
-	fencingGap = time.Second
+	// fencingGap is the time between two polls that look for the end of a broker's session. A broker that has already
+	// started again is fenced for about a second.
+	fencingGap = 500 * time.Millisecond
 	// fencingPeriod is how long after an event these polls continue. It exceeds the default session timeouts.
 	fencingPeriod = 20 * time.Second
 )
@@ -153,7 +154,7 @@ func (s *pollScheduler) awaitController(snapshot *cluster.Snapshot) {
 }
 
 // mayRestartUnseen reports whether a broker has closed its connection, and a restart would leave no trace except
-// the few seconds in which it is fenced.
+// the few seconds in which it is fenced or does not copy the metadata log.
 func mayRestartUnseen(s *cluster.Snapshot, b *cluster.Broker) bool {
 	if b.Probe.ClosedAt().IsZero() || !cluster.KnowsISRs(s) {
 		return false

@@ -32,8 +32,8 @@ type refusal struct {
 	// mayHaveCrashed is true if a poll has read the ISRs meanwhile. After a controlled shutdown, that poll would have
 	// found the broker stopped, and the refusal would not decide.
 	mayHaveCrashed bool
-	// hasLeftISR is true if the broker has dropped out of an ISR meanwhile, which a proxy for clients cannot cause.
-	hasLeftISR bool
+	// hasStopped is true if the broker has stopped replicating meanwhile, which a proxy for clients cannot cause.
+	hasStopped bool
 }
 
 // followRegistration updates the registration of a broker and its views, and sets the start that it shows.
@@ -116,8 +116,8 @@ func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.
 		r.refusal = cmp.Or(r.refusal, &refusal{since: s.Finished})
 	}
 	refused := r.refusal
-	if refused != nil && hasLeftISR(t.previousPoll(), s, b.ID) {
-		refused.hasLeftISR = true
+	if refused != nil {
+		refused.hasStopped = refused.hasStopped || hasLeftISR(t.previousPoll(), s, b.ID) || hasMissedFetch(s, b.ID)
 	}
 	switch {
 	case !cluster.KnowsISRs(s):
@@ -132,7 +132,7 @@ func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.
 			r.since = s.Finished
 			o.start = &start{stopped: refused.since, started: s.Finished, event: brokerEvent(b, "restarted")}
 			o.mayHaveCrashed = refused.mayHaveCrashed
-			if !hasLed && !refused.hasLeftISR {
+			if !hasLed && !refused.hasStopped {
 				o.start.isUncertain = true
 				o.start.event = brokerEvent(b, "may have restarted")
 			}
@@ -146,6 +146,26 @@ func hasLeftISR(previous, s *cluster.Snapshot, broker int32) bool {
 		return false
 	}
 	return s.Summary.Load(broker).OutOfSync > previous.Summary.Load(broker).OutOfSync
+}
+
+// hasMissedFetch reports whether a broker has stopped copying the metadata log. After a quick restart, it is fenced and
+// out of the ISRs for only about a second, which polls can miss.
+func hasMissedFetch(s *cluster.Snapshot, broker int32) (hasMissed bool) {
+	q, ok := s.Quorum.Get()
+	if !ok {
+		return false
+	}
+	// A node that has had another metadata directory is listed twice.
+	for _, r := range slices.Concat(q.Voters, q.Observers) {
+		if r.ID != broker || !r.Behind.Known() {
+			continue
+		}
+		if q.CaughtUpWithin(r, cluster.FetchTimeout) {
+			return false
+		}
+		hasMissed = true
+	}
+	return hasMissed
 }
 
 // followLeader reports whether a broker still leads its partition in the same epoch. Otherwise, it chooses another one.
