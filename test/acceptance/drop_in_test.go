@@ -13,6 +13,7 @@ import (
 )
 
 // TestOnlyKafkaExportersFlag monitors a cluster with ZooKeeper through the address of a broker, with default settings.
+// A second instance does not search for ZooKeeper, and so depends on the check through a broker.
 func TestOnlyKafkaExportersFlag(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
@@ -24,22 +25,26 @@ func TestOnlyKafkaExportersFlag(t *testing.T) {
 		flag := "--kafka.server=" + c.Bootstrap()[0]
 		p := start(t, flag)
 		receiver, _ := notifyFrom(t, p)
-		p.waitForVerdict("healthy", "ZooKeeper is not monitored", "--zookeeper.servers="+c.ZooKeeperConnect())
+		p.waitForMetrics("ZooKeeper is found", time.Minute, "zk_ensemble_has_quorum 1", "zk_ensemble_servers 3")
+		p.waitForVerdict("healthy")
+		blind := start(t, flag, "--kafka.hide-zookeeper-note")
+		blind.waitForVerdict("healthy")
 
 		for _, server := range c.ZooKeepers() {
 			must(t, server.Restart(ctx))
 			p.waitForPolls(1)
 		}
-		if strings.Contains(p.log.String(), "ZooKeeperQuorumLost") {
-			t.Errorf("a rolling restart counts as an outage:\n%s", p.log)
+		if log := p.log.String() + blind.log.String(); strings.Contains(log, "ZooKeeperQuorumLost") {
+			t.Errorf("a rolling restart counts as an outage:\n%s", log)
 		}
 
 		must(t, c.ZooKeeper(0).Kill())
 		must(t, c.ZooKeeper(1).Kill())
 		killed := time.Now()
-		p.waitForVerdict("critical", "The brokers cannot reach ZooKeeper")
+		p.waitForVerdict("critical", "ZooKeeper has no quorum")
+		blind.waitForVerdict("critical", "The brokers cannot reach ZooKeeper")
 		t.Logf("critical after %s", time.Since(killed).Round(time.Second))
-		p.waitForAlert(receiver, "ZooKeeperQuorumLost/critical", "cannot reach ZooKeeper")
+		p.waitForAlert(receiver, "ZooKeeperQuorumLost/critical", "no quorum")
 		for _, args := range [][]string{{"check", flag}, {"check", "--restart=0", flag}} {
 			code, stdout, _ := run(t, args...)
 			t.Logf("%s: exit status %d\n%s", args, code, stdout)
@@ -54,6 +59,8 @@ func TestOnlyKafkaExportersFlag(t *testing.T) {
 		p.expectOnlyAlerts(0, "ZooKeeperQuorumLost")
 
 		must(t, c.ZooKeeper(0).Start(ctx))
+		blind.waitForVerdict("healthy")
+		must(t, c.ZooKeeper(1).Start(ctx))
 		p.waitForVerdict("healthy")
 	}, "2.8.2", "3.9.2")
 }
