@@ -30,6 +30,8 @@ const (
 	// minConfirmPause and maxConfirmPause limit the pause before such servers are tried again.
 	minConfirmPause = 5 * time.Minute
 	maxConfirmPause = time.Hour
+	// outageConfirmPause replaces them while the brokers are waiting for ZooKeeper.
+	outageConfirmPause = time.Minute
 )
 
 var errUnconfirmed = errors.New("a server has not shown the ID of the cluster")
@@ -101,7 +103,7 @@ func (r *pollState) readZooKeeperConnect(ctx context.Context) {
 		search.connect = connect
 		search.backoff = retry.Backoff{}
 	}
-	found := cluster.FoundZooKeeper{Broker: n.ID, Chroot: chroot, HasWorkedUnseen: search.HasWorkedUnseen}
+	found := cluster.FoundZooKeeper{Broker: n.ID, Chroot: chroot}
 	for _, server := range listed {
 		if chroot == search.Chroot && slices.Contains(search.Servers, server) {
 			found.Servers = append(found.Servers, server)
@@ -143,10 +145,6 @@ func (r *pollState) confirmServers(ctx context.Context) {
 	if len(search.Unconfirmed) == 0 || search.backoff.Check(r.Started) != nil || !round.HasTime(ctx, confirmTimeout/2) {
 		return
 	}
-	// No server answers during an outage, and a failure would delay the next attempt.
-	if r.reader.zooKeeperCheck.IsWaiting(r.Round) && search.backoff.Failures > 0 {
-		return
-	}
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()
 	holdsCluster := make([]bool, len(search.Unconfirmed))
@@ -175,6 +173,10 @@ func (r *pollState) confirmServers(ctx context.Context) {
 	slices.Sort(found.Servers)
 	search.FoundZooKeeper = found
 	search.backoff.Record(r.Started, err, func(_ int, failing time.Duration) time.Duration {
+		// The servers can show the end of an outage much sooner than the next request to a broker.
+		if r.reader.zooKeeperCheck.IsWaiting(r.Round) {
+			return outageConfirmPause
+		}
 		return min(max(failing, minConfirmPause), maxConfirmPause)
 	})
 }
@@ -208,8 +210,6 @@ func (r *pollState) observeFound(ctx context.Context) {
 		return
 	}
 	isServed := r.Ensemble != nil && r.Ensemble.Served
-	p.search.HasWorkedUnseen = p.search.HasWorkedUnseen && !isServed
-	p.zooKeeperCheck.HasFailedServers = r.Ensemble != nil && !isServed && !p.search.HasWorkedUnseen
 	p.zooKeeperCheck.ObserveEnsemble(r.Round, isServed, func() []int32 {
 		ctx, cancel := round.WithShare(ctx, 4)
 		defer cancel()

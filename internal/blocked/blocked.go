@@ -18,6 +18,10 @@ const (
 	RetryDelay = 15 * time.Minute
 	// MaxAge is when an unanswered request is forgotten.
 	MaxAge = 7 * 24 * time.Hour
+	// AnswerTime is how long a healthy broker may need to answer. A process that finds the limit used up by younger
+	// requests checks it again after each TurnInterval.
+	AnswerTime   = 3 * time.Second
+	TurnInterval = 50 * time.Millisecond
 )
 
 // Requests contains the unanswered requests to the brokers of one cluster.
@@ -32,7 +36,7 @@ type ZooKeeperReads struct {
 	// Waiting contains those that nothing shows to have ended, the oldest first.
 	Waiting []Read `json:"waiting,omitempty"`
 	// Suspect contains the requests that were waiting when ZooKeeper turned out to work, with that time. Their brokers
-	// may be cut off from it.
+	// have not read it since, and may be cut off from it.
 	Suspect []Read `json:"suspect,omitempty"`
 	// Metadata contains a hash of the last metadata during the wait, for each pair of a broker and a user.
 	Metadata map[uint32]uint64 `json:"metadata,omitempty"`

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 )
@@ -237,6 +238,10 @@ func (e *Ensemble) HasQuorum() (quorum, known bool) {
 	notServing := len(slices.DeleteFunc(slices.Clone(e.Servers), func(s Server) bool { return s.Mode != ModeNotServing && s.Mode != ModeReadOnly }))
 	shared := slices.ContainsFunc(e.Servers, func(s Server) bool { return s.Shared })
 	voters, _ := e.Voters()
+	// The brokers may know only some of the servers, and evenkeel may have reached even fewer.
+	if e.IsFound {
+		voters = cmp.Or(voters, max(len(e.Servers)+len(e.Unconfirmed), 3))
+	}
 	othersMayServe := !shared && len(e.Servers) < voters && voters-notServing > voters/2
 	return false, notServing > 0 && !othersMayServe && !e.Optional
 }

@@ -41,8 +41,6 @@ type FoundZooKeeper struct {
 	Servers []string `json:"servers,omitempty"`
 	// Unconfirmed contains the others.
 	Unconfirmed []string `json:"unconfirmed,omitempty"`
-	// HasWorkedUnseen is true if a broker has read ZooKeeper since the servers last gave evenkeel a session.
-	HasWorkedUnseen bool `json:"has_worked_unseen,omitempty"`
 }
 
 // Connect returns the confirmed servers in the format of zookeeper.connect.

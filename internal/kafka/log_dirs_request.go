@@ -27,7 +27,11 @@ type logDirsRequest struct {
 func (c *Client) requestLogDirs(ctx context.Context, n Node) (*kmsg.DescribeLogDirsResponse, error) {
 	b := c.broker(n)
 	open := b.openLogDirs.Load()
-	unanswered, err := c.opts.ThreadLimit.Check(DiskUsage, n.ID)
+	unanswered := 0
+	err := c.opts.ThreadLimit.awaitTurn(ctx, DiskUsage, n.ID, func() (err error) {
+		unanswered, err = c.opts.ThreadLimit.Check(DiskUsage, n.ID)
+		return err
+	})
 	if err != nil && !c.hasMoved(n, open) {
 		return nil, fmt.Errorf("%s: %w", n, err)
 	}

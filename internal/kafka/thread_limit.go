@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"maps"
 	"os"
 	"slices"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/blocked"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
 
 // DiskRequest is a kind of request that blocks one of a broker's I/O threads while a disk hangs.
@@ -45,6 +47,8 @@ type ThreadLimit struct {
 	// store has the counts of [DiskUsage], if it is set. Only one instance runs the probe, so writes are not shared.
 	store     *blocked.Store
 	clusterID string
+	// ends contains the sums of the last poll for the brokers with unanswered requests. Only Observe uses it.
+	ends map[int32]cluster.EndSum
 }
 
 // Share moves the counts of [DiskUsage] to a store.
@@ -100,57 +104,79 @@ func (l *ThreadLimit) Save(kind DiskRequest) map[int32]cluster.Unanswered {
 // Observe forgets the brokers that were removed, and the requests to those that have restarted since. It notes which
 // of the others are writing messages.
 func (l *ThreadLimit) Observe(s *cluster.Snapshot) {
+	before := l.ends
+	l.ends = map[int32]cluster.EndSum{}
 	for _, kind := range []DiskRequest{DiskUsage, DiskWrite} {
 		if len(l.Save(kind)) == 0 {
 			continue
 		}
 		l.update(kind, func(counts map[int32]cluster.Unanswered) {
 			for id, u := range counts {
-				counts[id] = observeBroker(s, id, u)
+				u = forgetEnded(s, id, u)
+				// Only the last request waits for writes.
+				if u.Count == blocked.MaxPerBroker {
+					l.ends[id] = sumOfEnds(s, id)
+					u = noteWrites(u, cmp.Or(before[id], u.Ends), l.ends[id], s.Finished)
+				}
+				counts[id] = u
 			}
 		})
 	}
 }
 
-func observeBroker(s *cluster.Snapshot, id int32, u cluster.Unanswered) cluster.Unanswered {
-	b := s.Broker(id)
-	if b == nil && s.Registrations.OK() {
+func forgetEnded(s *cluster.Snapshot, id int32, u cluster.Unanswered) cluster.Unanswered {
+	switch b := s.Broker(id); {
+	case b == nil && s.Registrations.OK():
 		return cluster.Unanswered{}
-	}
-	// A broker that has kept its connection has only registered again.
-	if b != nil && b.Probe.Connected.After(u.First) && s.Starts[cluster.NodeName(id)].After(u.Last) {
+	case b == nil, !b.Probe.Connected.After(u.First):
+		// A broker that has kept its connection has only registered again.
+	case s.Starts[cluster.NodeName(id)].After(u.Last):
 		// A request may have gone to the new process before a poll found the restart.
 		return cluster.Unanswered{Count: 1, First: s.Finished, Last: s.Finished}
 	}
-	// A sum is only needed for the last request, and changes with every poll.
-	if u.Count != blocked.MaxPerBroker {
-		return u
-	}
-	ends := sumOfEnds(s, id)
-	if u.Ends > 0 && ends > u.Ends {
-		u.Written = s.Finished
-	}
-	u.Ends = ends
 	return u
 }
 
-// sumOfEnds returns a number that rises when a broker writes messages, or 0 if it is unknown. It is unknown while one of
-// its replicas is out of sync, which may be on another disk.
-func sumOfEnds(s *cluster.Snapshot, broker int32) (sum int64) {
+func noteWrites(u cluster.Unanswered, before, now cluster.EndSum, at time.Time) cluster.Unanswered {
+	if now.Partitions == before.Partitions && now.Sum > before.Sum {
+		u.Written = at
+	}
+	u.Ends = now
+	return u
+}
+
+// sumOfEnds returns a sum that rises when a broker writes messages. It is unknown while one of the broker's replicas is
+// out of sync, which may be on another disk.
+func sumOfEnds(s *cluster.Snapshot, broker int32) (ends cluster.EndSum) {
 	metadata, ok := s.Metadata.Get()
-	if !ok || len(s.Outcomes[cluster.SourceOffsets].Faults) > 0 {
-		return 0
+	if !ok {
+		return cluster.EndSum{}
 	}
-	for _, p := range metadata.Partitions() {
-		if !slices.Contains(p.Replicas, broker) {
-			continue
+	for t, p := range metadata.Partitions() {
+		switch {
+		case !slices.Contains(p.Replicas, broker):
+		case !p.InISR(broker):
+			return cluster.EndSum{}
+		case p.End.Known():
+			ends.Partitions += crc32.ChecksumIEEE(fmt.Append(nil, t.Name, "-", p.ID))
+			ends.Sum += p.End.Int()
 		}
-		if !p.InISR(broker) {
-			return 0
-		}
-		sum += p.End.Int() + 1
 	}
-	return sum
+	return ends
+}
+
+// awaitTurn repeats try while it is refused because of requests that other processes have only just sent.
+func (l *ThreadLimit) awaitTurn(ctx context.Context, kind DiskRequest, broker int32, try func() error) error {
+	for {
+		err := try()
+		if err == nil || kind != DiskUsage {
+			return err
+		}
+		isRecent := time.Since(l.Save(kind)[broker].Last).Abs() < blocked.AnswerTime
+		if !isRecent || !timeouts.Sleep(ctx, blocked.TurnInterval) {
+			return err
+		}
+	}
 }
 
 // Check returns a broker's count, and an error if no request may be sent now.
@@ -197,8 +223,13 @@ func (l *ThreadLimit) set(kind DiskRequest, broker int32, u cluster.Unanswered) 
 // sendWithinLimit calls send, unless that would exceed the client's [ThreadLimit]. The connection must be ready.
 func sendWithinLimit[T any](ctx context.Context, c *Client, kind DiskRequest, broker int32, send func() (T, error)) (response T, err error) {
 	limit := c.opts.ThreadLimit
-	sent := time.Now()
-	before, err := limit.add(kind, broker, sent)
+	var sent time.Time
+	var before cluster.Unanswered
+	err = limit.awaitTurn(ctx, kind, broker, func() (err error) {
+		sent = time.Now()
+		before, err = limit.add(kind, broker, sent)
+		return err
+	})
 	if err != nil {
 		return response, err
 	}

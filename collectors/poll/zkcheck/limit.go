@@ -21,8 +21,6 @@ const (
 	// suspectTime is how long a broker that alone is cut off from ZooKeeper can stay in the cluster. Its session expires
 	// meanwhile.
 	suspectTime = 45 * time.Second
-	// turnInterval is how often a request checks whether those of other processes have been answered.
-	turnInterval = 50 * time.Millisecond
 )
 
 // update changes the reads in the store. During change, c.reads are the current ones.
@@ -32,7 +30,7 @@ func (c *Check) update(r *round.Round, change func(*blocked.ZooKeeperReads)) {
 		c.reads = stored.ZooKeeper
 		z := &c.reads
 		z.Waiting = slices.DeleteFunc(z.Waiting, isOlderThan(blocked.MaxAge))
-		z.Suspect = slices.DeleteFunc(z.Suspect, isOlderThan(suspectTime))
+		z.Suspect = slices.DeleteFunc(z.Suspect, isOlderThan(blocked.MaxAge))
 		change(z)
 		if len(z.Waiting) == 0 {
 			*z = blocked.ZooKeeperReads{Suspect: z.Suspect}
@@ -62,17 +60,25 @@ func (c *Check) overdue() []blocked.Read {
 	})
 }
 
-// threads returns how many of a broker's threads may be blocked.
+// threads returns how many of a broker's threads may be blocked by an outage, or because it has just been cut off.
 func (c *Check) threads(n kafka.Node) int {
-	return count(c.reads.Waiting, n.ID) + count(c.reads.Suspect, n.ID)
+	recent := slices.DeleteFunc(slices.Clone(c.reads.Suspect), isOlderThan(suspectTime))
+	return count(c.reads.Waiting, n.ID) + count(recent, n.ID)
 }
 
-// isSuspect reports whether a broker may be cut off from a ZooKeeper that works.
+// isSuspect reports whether a broker may be cut off from a ZooKeeper that works. One that stays in the cluster and keeps
+// leaving requests unanswered is avoided for longer each time.
 func (c *Check) isSuspect(n kafka.Node) bool {
 	if c.disputed.Broker == n.ID && !isOlderThan(suspectTime)(c.disputed) {
 		return true
 	}
-	return count(c.reads.Suspect, n.ID) > 0
+	own := slices.DeleteFunc(slices.Clone(c.reads.Suspect), func(read blocked.Read) bool { return read.Broker != n.ID })
+	// The requests of one outage were released together, and count once.
+	own = slices.CompactFunc(own, func(a, b blocked.Read) bool { return a.At.Equal(b.At) })
+	if len(own) == 1 {
+		return !isOlderThan(suspectTime)(own[0])
+	}
+	return time.Now().Before(nextRequest(own))
 }
 
 // nextRequest returns when a further request may be sent. The delay doubles with each one.
@@ -91,9 +97,6 @@ func (c *Check) isWithinLimit(n kafka.Node) bool {
 	if c.open[n.ID] != nil || c.threads(n) >= blocked.MaxPerBroker {
 		return false
 	}
-	if c.HasFailedServers && len(c.reads.Waiting) > 0 {
-		return false
-	}
 	return !time.Now().Before(nextRequest(c.reads.Waiting))
 }
 
@@ -105,7 +108,7 @@ func (c *Check) awaitTurn(ctx context.Context, r *round.Round, try func(*blocked
 	for {
 		isDone := false
 		c.update(r, func(z *blocked.ZooKeeperReads) { isDone = try(z) })
-		if isDone || len(c.overdue()) == len(c.reads.Waiting) || !timeouts.Sleep(ctx, turnInterval) {
+		if isDone || len(c.overdue()) == len(c.reads.Waiting) || !timeouts.Sleep(ctx, blocked.TurnInterval) {
 			return
 		}
 	}
@@ -149,9 +152,10 @@ func (c *Check) settle(r *round.Round, read blocked.Read, ended time.Time, hasRe
 
 // release ends the wait of some requests, because ZooKeeper has worked since they were sent.
 func release(z *blocked.ZooKeeperReads, matches func(blocked.Read) bool) {
+	now := time.Now()
 	for _, read := range z.Waiting {
 		if matches(read) {
-			z.Suspect = append(z.Suspect, blocked.Read{Broker: read.Broker, At: time.Now()})
+			z.Suspect = append(z.Suspect, blocked.Read{Broker: read.Broker, At: now})
 		}
 	}
 	z.Waiting = slices.DeleteFunc(z.Waiting, matches)
@@ -164,7 +168,7 @@ func (c *Check) AllowsTopicConfigs(r *round.Round, n kafka.Node) bool {
 		return true
 	case lacksQuorum(r):
 		return false
-	case c.Works(r):
+	case c.works(r):
 		// If ZooKeeper has failed since, the next poll's check has to get the second request, because it stays open.
 		return c.open[n.ID] == nil && !c.isSuspect(n) && len(c.overdue()) == 0
 	default:

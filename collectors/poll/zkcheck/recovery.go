@@ -51,7 +51,9 @@ func (c *Check) ObserveMetadata(r *round.Round, n kafka.Node, metadata *kafka.Me
 // they may see.
 func viewOf(r *round.Round, n kafka.Node) uint32 {
 	k := &r.Config.Kafka
-	return crc32.ChecksumIEEE(fmt.Appendln(nil, n.ID, r.Config.Name, k.SASL.Username, k.SASL.OAuth.ClientID, k.TLS.CertFile, k.TLS.Cert))
+	view := fmt.Appendln(nil, n.ID, n.Addr, r.Config.Name, k.Brokers, k.TLS.Enabled, k.TLS.CertFile, k.TLS.Cert)
+	view = fmt.Appendln(view, k.SASL.Mechanism, k.SASL.Username, k.SASL.Kerberos, k.SASL.OAuth.ClientID, k.SASL.OAuth.TokenFile)
+	return crc32.ChecksumIEEE(view)
 }
 
 // hashOf returns a hash of the brokers, and of the partitions with their leaders, replicas and ISRs. It is the same in

@@ -21,7 +21,7 @@ import (
 
 const (
 	// answerWait is how long a poll waits for the answer.
-	answerWait = 3 * time.Second
+	answerWait = blocked.AnswerTime
 	// maxElectionTime is how long ZooKeeper may need to replace a leader that hangs, and brokers to connect again.
 	maxElectionTime = 25 * time.Second
 	// maxRequestWait is the deadline of a request that outlasts its poll. Brokers usually close its connection much
@@ -33,10 +33,6 @@ var errNoConfigs = errors.New("brokers before Kafka 0.11 cannot show whether the
 
 // Check makes brokers read ZooKeeper. Its zero value is ready to use.
 type Check struct {
-	// HasFailedServers is true while a found ensemble gives no session, and no broker has read it since. One unanswered
-	// request then confirms the outage, and the servers will show its end.
-	HasFailedServers bool
-
 	// reads is a copy of what the store contained last, for the cluster with the last known ID.
 	clusterID string
 	reads     blocked.ZooKeeperReads
@@ -214,7 +210,7 @@ func (c *Check) IsLost(r *round.Round) bool {
 	if time.Since(waiting[0].At) < maxElectionTime {
 		return false
 	}
-	if c.HasFailedServers || len(waiting) >= maxWaiting {
+	if len(waiting) >= maxWaiting {
 		return true
 	}
 	isUnasked := func(n kafka.Node) bool { return count(waiting, n.ID) == 0 }
@@ -227,7 +223,7 @@ func (c *Check) Report(r *round.Round) {
 	if r.ZooKeeper != nil || !mayUseZooKeeper || !r.Config.Shard.First() {
 		return
 	}
-	result := &cluster.ZooKeeperCheck{IsLost: c.IsLost(r), Works: c.Works(r)}
+	result := &cluster.ZooKeeperCheck{IsLost: c.IsLost(r), Works: c.works(r)}
 	r.ZooKeeperCheck = result
 	if !result.Works {
 		c.explain(result)
@@ -241,8 +237,8 @@ func (c *Check) Report(r *round.Round) {
 	}
 }
 
-// Works reports whether a broker has read ZooKeeper in this poll.
-func (c *Check) Works(r *round.Round) bool { return !c.lastAnswered.Before(r.Started) }
+// works reports whether a broker has read ZooKeeper in this poll.
+func (c *Check) works(r *round.Round) bool { return !c.lastAnswered.Before(r.Started) }
 
 // explain adds why no broker has read ZooKeeper in this poll.
 func (c *Check) explain(result *cluster.ZooKeeperCheck) {
@@ -258,12 +254,11 @@ func (c *Check) explain(result *cluster.ZooKeeperCheck) {
 		result.Waiting = append(result.Waiting, read.Broker)
 	}
 	result.Waiting = slices.Compact(slices.Sorted(slices.Values(result.Waiting)))
-	if len(c.open) > 0 {
+	if len(c.open) > 0 || len(waiting) < maxWaiting {
 		return
 	}
 	hasRoom := func(n kafka.Node) bool { return count(waiting, n.ID) < blocked.MaxPerBroker }
-	isExhausted := len(c.brokers) > 0 && !slices.ContainsFunc(c.brokers, hasRoom)
-	result.HasGivenUp = c.HasFailedServers || isExhausted
+	result.HasGivenUp = len(c.brokers) > 0 && !slices.ContainsFunc(c.brokers, hasRoom)
 	if !result.HasGivenUp {
 		result.NextRequest = nextRequest(waiting)
 	}

@@ -1,3 +1,5 @@
+//go:build simulation
+
 package exporter
 
 import (
@@ -67,11 +69,11 @@ func TestFoundZooKeeperFallsSilent(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		since := o.snapshot().Problem(cluster.KeyEnsemble).Since
 		o.stopServers(2)
-		o.wantAlerts(time.Hour, alert.ZooKeeperQuorumLost.Name)
+		o.wantAlerts(14*time.Minute, alert.ZooKeeperQuorumLost.Name)
 		if p := o.snapshot().Problem(cluster.KeyEnsemble); !p.Since.Equal(since) {
 			t.Errorf("the outage has ended in between: %v", p)
 		}
-		o.wantBlockedThreads(1)
+		o.wantBlockedThreads(2)
 		o.setZooKeeper(true)
 		time.Sleep(90 * time.Second)
 		o.wantHealthy("after the outage")
@@ -83,7 +85,7 @@ func TestLosingSightOfZooKeeperIsNoPage(t *testing.T) {
 		o := newFound(t)
 		o.watch(config.Shard{}, "")
 		o.change(func() { o.IsZooKeeperOutOfReach = true })
-		o.wantAlerts(time.Hour, alert.CollectorFailing.Name)
+		o.wantAlerts(20*time.Minute, alert.CollectorFailing.Name)
 		if doubt := cluster.ControllerDoubt(o.snapshot()); doubt != "" {
 			t.Errorf("got the doubt %q", doubt)
 		}
@@ -181,5 +183,17 @@ func TestCommandFindsZooKeeperAfterAnOutage(t *testing.T) {
 		if s := o.runCommand(&store); len(s.Problems) > 0 || cluster.ControllerDoubt(s) != "" {
 			t.Errorf("got %v after the outage", s.Problems)
 		}
+	})
+}
+
+func TestInstanceStartsDuringAnOutage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newFound(t)
+		o.setZooKeeper(false)
+		o.watch(config.Shard{}, "")
+		time.Sleep(28 * time.Minute)
+		o.setZooKeeper(true)
+		time.Sleep(3 * time.Minute)
+		o.wantHealthy("after the outage")
 	})
 }
