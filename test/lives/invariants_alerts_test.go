@@ -111,6 +111,11 @@ func (l *life) admitsBlindness(said report) bool {
 			return true
 		}
 	}
+	// The page for many brokers replaces their KafkaBrokerUnreachable.
+	isSilent := func(b *broker) bool { return b.IsRegistered && !b.IsReachable() }
+	if said.firesAny([]string{"KafkaManyBrokersDown"}) && slices.ContainsFunc(l.Brokers, isSilent) {
+		return true
+	}
 	return said.showsAdmission(func(alert string) bool { return l.truth.maySilence(&fault{alerts: []string{alert}}) })
 }
 
