@@ -119,6 +119,14 @@ func TestOnlyServersOfTheClusterAreFound(t *testing.T) {
 		if got := foundAfter(6 * time.Minute); got != "own:2" {
 			t.Errorf("found %q after the brokers have moved", got)
 		}
+		f.identity.Mode = cluster.ModeKRaft
+		if got := foundAfter(2 * time.Minute); got != "" {
+			t.Errorf("found %q after a migration", got)
+		}
+		f.identity.Mode = cluster.ModeZooKeeper
+		if got := foundAfter(2 * time.Minute); got != "own:2" {
+			t.Errorf("found %q after a rollback", got)
+		}
 		brokers.connect = "other:2"
 		if got := foundAfter(6 * time.Minute); got != "" || p.LastEnsemble() != nil {
 			t.Errorf("found %q after the brokers have moved out of reach", got)

@@ -22,6 +22,15 @@ func TestPollingWithoutZooKeeper(t *testing.T) {
 	must(t, c.ZooKeeper(0).Kill())
 	p := start(t, "--kafka.brokers="+c.Bootstrap()[0], "--poll.interval=2s", "--poll.timeout=2s")
 	p.waitForPolls(20)
+	// Commands with one state directory block two threads together.
+	stateDirectory := "STATE_DIRECTORY=" + t.TempDir()
+	for range 8 {
+		check := newCommand(t, "check", "--kafka.brokers="+c.Bootstrap()[0])
+		check.Env = append(check.Env, stateDirectory)
+		if out, err := check.CombinedOutput(); err == nil {
+			t.Errorf("check succeeds without ZooKeeper: %s", out)
+		}
+	}
 	failed, err := c.TryProduce(ctx, []string{"test"})
 	must(t, err)
 	must(t, failed["test"])
