@@ -42,6 +42,7 @@ type topicHistory struct {
 
 	// These belong to the status stage. Only partitions with infrequent commits have checkpoints.
 	checkpoints map[int32][]point
+	standstills map[int32]standstill
 	isExpected  bool
 
 	// isParked is set by park.
