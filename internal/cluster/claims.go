@@ -30,6 +30,7 @@ const (
 	ClaimCopying        ClaimID = "is getting a replica in a reassignment"
 	ClaimFewReplicas    ClaimID = "has far fewer replicas than the others"
 	ClaimLoadingGroups  ClaimID = "is loading its groups"
+	ClaimDisownsGroups  ClaimID = "leads a partition of the offsets topic, but does not coordinate its groups"
 	ClaimOutdated       ClaimID = "serves outdated metadata"
 )
 

@@ -182,11 +182,12 @@ func (t *truth) observeReadiness(p *partition) {
 	b := t.Brokers[p.Leader]
 	notReady := about("KafkaBrokerNotReady", b.ID)
 	isLoading := b.KeepsLoading && p.Topic.Name == cluster.OffsetsTopic
-	t.allow(isLoading || !t.HasLeader(p), notReady)
+	t.allow(isLoading || p.HasFailedToLoad || !t.HasLeader(p), notReady)
 	// While the problem is recurring, the first responses of a new coordinator look like its next occurrence.
 	isNewCoordinator := p.Topic.Name == cluster.OffsetsTopic && t.WasLoadingGroups(t.settings.interval)
 	t.allow(isNewCoordinator && time.Now().Before(t.recurrence.allowedUntil[notReady]), notReady)
-	if isLoading && b.IsReachable() && time.Since(t.restarted) > passingErrors {
+	isFailing := isLoading || p.HasFailedToLoad
+	if isFailing && b.IsReachable() && time.Since(t.restarted) > passingErrors {
 		t.demandAfter(passingErrors, about("groups are not loaded by broker", b.ID), 5*time.Minute, notReady)
 	}
 }

@@ -20,7 +20,7 @@ import (
 const (
 	// hiddenTarget is the target of the faults of groups that no broker lists.
 	hiddenTarget = "unlisted groups"
-	// maxHidden is how long evenkeel keeps asking for a denied group.
+	// maxHidden is how long evenkeel keeps asking for a group that no broker lists.
 	maxHidden = 7 * 24 * time.Hour
 )
 

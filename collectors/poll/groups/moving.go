@@ -1,24 +1,24 @@
 package groups
 
 import (
-	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/collectors/poll/round"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/util/humanize"
 )
 
 // While a coordinator moves, the old one has dropped its groups before the new one begins to load them. Neither lists
-// them, and neither returns an error. A group that leaves the lists therefore only counts as deleted once its coordinator
-// has confirmed that.
+// them, and neither returns an error. It stays that way if the new one fails to load them (KAFKA-19862). A group that
+// leaves the lists therefore only counts as deleted once a broker has described it as dead.
 
-// maxMoveTime is how long the leader of a group's partition may deny being its coordinator. After that, the brokers map
-// the group to another partition, as they do until their restart if the offsets topic has been given more partitions.
-const maxMoveTime = 2 * time.Minute
+// disownedTarget is the target of the fault of groups that every broker disowns, if their partitions are unknown.
+const disownedTarget = "groups without a coordinator"
 
 // listings contains the groups that brokers have listed and that are not known to be deleted. It includes those of other
 // shards, because they count for the patterns of objectives and owners.
@@ -28,58 +28,65 @@ type listing struct {
 	coordinator int32
 	// poll is the number of the last poll that has listed the group.
 	poll int
-	// deniedSince is when the coordinator first said that it is not the coordinator, or zero.
-	deniedSince time.Time
+	// hadOffsetsTopic is true if the metadata of that poll showed the offsets topic.
+	hadOffsetsTopic bool
+	// isRestored is true if the group is from the state file, which does not have its coordinator.
+	isRestored bool
 }
 
 // observe remembers the groups that the coordinators have listed.
 func (l listings) observe(r *round.Round, all []coordinatedGroups) {
 	for i := range all {
+		hasOffsetsTopic := all[i].metadata.Topic(cluster.OffsetsTopic) != nil
 		for _, g := range all[i].listed {
 			if r.Config.Groups.Match(g.Name) && g.ProtocolType != kafka.LockProtocol {
-				l[g.Name] = listing{coordinator: all[i].node.ID, poll: r.Number}
+				l[g.Name] = listing{coordinator: all[i].node.ID, poll: r.Number, hadOffsetsTopic: hasOffsetsTopic}
 			}
 		}
 	}
 }
 
-// vanishedGroups are the groups that a broker should have listed, but that none has.
-type vanishedGroups struct {
-	names []string
-	// hasMoved is true if the broker has become the coordinator of any of them since the last poll.
-	hasMoved bool
-}
-
-// vanished returns the groups that this poll has not listed, by coordinator.
-func (l listings) vanished(r *round.Round) map[int32]vanishedGroups {
+// vanished returns the groups that this poll has not listed, by coordinator. For a group whose partition has just got
+// another leader, it only returns that broker, because absence proves nothing yet.
+func (l listings) vanished(r *round.Round) (names map[int32][]string, newLeaders map[int32]bool) {
 	metadata, _ := r.Metadata.Get()
-	offsets := metadata.Topic(cluster.OffsetsTopic)
-	// Kafka-compatible services may map groups to partitions differently.
-	knowsLeaders := offsets != nil && len(offsets.Partitions) > 0 && !metadata.LeadersOnly
-	all := map[int32]vanishedGroups{}
+	offsets := mappedOffsetsTopic(metadata)
+	names = map[int32][]string{}
+	newLeaders = map[int32]bool{}
 	for name, last := range l {
 		if last.poll == r.Number {
 			continue
 		}
-		coordinator := last.coordinator
-		if knowsLeaders {
-			coordinator = leaderOf(offsets, name)
-		}
-		v := all[coordinator]
-		v.names = append(v.names, name)
-		v.hasMoved = v.hasMoved || coordinator != last.coordinator
-		all[coordinator] = v
-
-		if coordinator != last.coordinator {
-			l[name] = listing{coordinator: coordinator, poll: last.poll}
-		}
 		unlistedFor := time.Duration(r.Number-last.poll) * r.Config.Poll.Interval
-		// Without the leaders, the next poll would not know whom to ask.
-		if !knowsLeaders || unlistedFor > maxUnseen {
+		// No broker can call a group dead while the offsets topic does not exist.
+		hasLostTopic := last.hadOffsetsTopic && metadata.Topic(cluster.OffsetsTopic) == nil && !r.ZooKeeperUnread
+		if hasLostTopic || unlistedFor > maxHidden {
 			delete(l, name)
+			continue
+		}
+		g := last
+		if offsets != nil {
+			g.coordinator = leaderOf(offsets, name)
+			g.isRestored = false
+		}
+		l[name] = g
+		if g.coordinator == last.coordinator || last.isRestored {
+			names[g.coordinator] = append(names[g.coordinator], name)
+		} else {
+			newLeaders[g.coordinator] = true
 		}
 	}
-	return all
+	return names, newLeaders
+}
+
+// mappedOffsetsTopic returns the offsets topic if it shows the coordinator of each group, or else nil.
+func mappedOffsetsTopic(metadata *cluster.TopicMetadata) *cluster.Topic {
+	offsets := metadata.Topic(cluster.OffsetsTopic)
+	// Kafka-compatible services may map groups to partitions differently.
+	if offsets == nil || len(offsets.Partitions) == 0 || metadata.LeadersOnly {
+		return nil
+	}
+	return offsets
 }
 
 // leaderOf returns the leader of a group's partition of the offsets topic.
@@ -91,27 +98,51 @@ func leaderOf(offsets *cluster.Topic, group string) int32 {
 	return p.Leader
 }
 
-// findMoving marks a coordinator as incomplete if one of its groups has left the lists, but may still exist.
+// findMoving finds out which of the groups that have left the lists may still exist. It marks these as unread, or their
+// coordinator as incomplete.
 func (p *Reader) findMoving(ctx context.Context, r *round.Round, coordinators []kafka.Node, all []coordinatedGroups) {
 	p.listings.observe(r, all)
-	vanished := p.listings.vanished(r)
-	if len(vanished) == 0 {
+	vanished, newLeaders := p.listings.vanished(r)
+	if len(vanished)+len(newLeaders) == 0 {
 		return
 	}
+	metadata, _ := r.Metadata.Get()
+	offsets := mappedOffsetsTopic(metadata)
+	denied := p.askFor(ctx, coordinators, all, vanished)
+
+	// Another broker may be the coordinator. The leader can have changed after the metadata was read, and until their
+	// restart, brokers ignore partitions that were added to the offsets topic.
+	others := map[int32][]string{}
+	for id, names := range vanished {
+		// Without the offsets topic, nothing shows where the groups of a stopped broker have gone.
+		isLost := offsets == nil && !slices.ContainsFunc(coordinators, func(n kafka.Node) bool { return n.ID == id })
+		for _, name := range names {
+			for _, n := range coordinators {
+				if n.ID != id && (isLost || denied[name] > 0) {
+					others[n.ID] = append(others[n.ID], name)
+				}
+			}
+		}
+	}
+	for name, n := range p.askFor(ctx, coordinators, all, others) {
+		denied[name] += n
+	}
+	p.keepDenied(r, all, denied, offsets)
+	for i := range all {
+		all[i].incomplete = all[i].incomplete || newLeaders[all[i].node.ID]
+	}
+}
+
+// askFor has brokers describe the groups that they have not listed, and forgets the deleted ones. It returns by group how
+// many brokers have denied being its coordinator.
+func (p *Reader) askFor(ctx context.Context, coordinators []kafka.Node, all []coordinatedGroups, names map[int32][]string) map[string]int {
 	answers := make([]map[string]kafka.DescribedGroup, len(all))
 	errs := round.Concurrently(coordinators, func(i int, n kafka.Node) error {
-		v := vanished[n.ID]
-		if len(v.names) == 0 || all[i].incomplete {
+		// Kafka also describes groups of the newer protocols as dead, so the broker's list must be complete.
+		if len(names[n.ID]) == 0 || all[i].incomplete {
 			return nil
 		}
-		// Absence proves nothing in the poll in which the leader has changed.
-		if v.hasMoved {
-			all[i].incomplete = true
-			return nil
-		}
-		// The leader may also have changed after the metadata was read.
-		slices.Sort(v.names)
-		described, err := r.Kafka.DescribeGroups(ctx, n, cluster.GroupTypeClassic, v.names)
+		described, err := all[i].Kafka.DescribeGroups(ctx, n, cluster.GroupTypeClassic, slices.Sorted(slices.Values(names[n.ID])))
 		// A service that cannot describe groups will never say more.
 		if errors.Is(err, kafka.ErrUnsupported) {
 			return nil
@@ -119,35 +150,28 @@ func (p *Reader) findMoving(ctx context.Context, r *round.Round, coordinators []
 		answers[i] = described
 		return err
 	})
-	for i, n := range coordinators {
+	denied := map[string]int{}
+	for i := range all {
+		g := &all[i]
 		if errs[i] != nil {
-			all[i].fail(errs[i])
+			g.fail(errs[i])
 		}
-		if all[i].incomplete {
+		if g.incomplete {
 			continue
 		}
-		for _, name := range vanished[n.ID].names {
-			d := answers[i][name]
-			deniedFor := p.listings.recordDenial(r.Started, name, d)
-			if all[i].mayBeMoving(d) && deniedFor < maxMoveTime {
-				all[i].incomplete = true
-				continue
+		for _, name := range names[g.node.ID] {
+			switch d := answers[i][name]; {
+			case errors.Is(d.Err, kafka.ErrNotCoordinator):
+				denied[name]++
+			case g.mayBeMoving(d):
+				g.incomplete = true
+			default:
+				delete(p.listings, name)
+				p.hidden.recordDenial(g.Started, name, d)
 			}
-			delete(p.listings, name)
-			p.hidden.recordDenial(r.Started, name, d)
 		}
 	}
-}
-
-// recordDenial returns for how long a broker has answered that it is not the coordinator of a group.
-func (l listings) recordDenial(now time.Time, name string, d kafka.DescribedGroup) time.Duration {
-	g, isKnown := l[name]
-	if !isKnown || !errors.Is(d.Err, kafka.ErrNotCoordinator) {
-		return 0
-	}
-	g.deniedSince = cmp.Or(g.deniedSince, now)
-	l[name] = g
-	return now.Sub(g.deniedSince)
+	return denied
 }
 
 // mayBeMoving reports whether the description of a group that the broker has not listed shows a move.
@@ -161,4 +185,50 @@ func (g *coordinatedGroups) mayBeMoving(d kafka.DescribedGroup) bool {
 	}
 	// The broker may have loaded the group since it returned the list.
 	return d.Members > 0
+}
+
+// keepDenied marks the denied groups as unread, unless another broker has called them dead, and adds a fault for those
+// that have no coordinator. Like any retriable error, that only counts if it lasts.
+func (p *Reader) keepDenied(r *round.Round, all []coordinatedGroups, denied map[string]int, offsets *cluster.Topic) {
+	brokers := len(cluster.BrokerIDs(r.Snapshot, func(b *cluster.Broker) bool { return !r.IsDecommissioned(b) }))
+	disowned := map[int32][]string{}
+	for _, name := range slices.Sorted(maps.Keys(denied)) {
+		g, exists := p.listings[name]
+		if !exists {
+			continue
+		}
+		// The groups of all coordinators are merged, so any of them can hold the error.
+		if isWanted(r.Config, name) {
+			all[0].unread[name] = kafka.ErrNotCoordinator
+		}
+		// Without the leaders, the group may belong to any broker that has not denied it.
+		if offsets != nil {
+			disowned[g.coordinator] = append(disowned[g.coordinator], name)
+		} else if denied[name] >= brokers {
+			disowned[anyBroker] = append(disowned[anyBroker], name)
+		}
+	}
+	for i := range all {
+		if names := disowned[all[i].node.ID]; len(names) > 0 {
+			all[i].addFault(disownedError(names, offsets))
+		}
+	}
+	if names := disowned[anyBroker]; len(names) > 0 {
+		all[0].faults = append(all[0].faults, cluster.Fault{Target: disownedTarget, Reason: cluster.ReasonRetriable, Err: disownedError(names, nil)})
+	}
+}
+
+func disownedError(names []string, offsets *cluster.Topic) error {
+	err := &cluster.DisownedError{Err: kafka.ErrNotCoordinator}
+	partitions := map[int32]bool{}
+	for _, name := range names {
+		err.Groups.Add(humanize.Printable(name))
+		if offsets != nil {
+			partitions[cluster.CoordinatorPartition(name, int32(len(offsets.Partitions)))] = true
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(partitions)) {
+		err.Partitions.AddPartition(cluster.PartitionName{Topic: offsets.Name, Partition: id})
+	}
+	return err
 }

@@ -16,7 +16,7 @@ import (
 // coordinates returns nil if a broker can answer requests for the groups in a partition of the offsets topic.
 func (c *Cluster) coordinates(b *Broker, p *Partition) error {
 	switch {
-	case !c.leads(b, p) || b.DiskOf(p).HasFailed:
+	case !c.leads(b, p), b.DiskOf(p).HasFailed, p.HasFailedToLoad:
 		return kafka.ErrNotCoordinator
 	case b.isLoading(p):
 		return kafka.ErrLoading

@@ -120,6 +120,7 @@ func (c *Cluster) setLeader(p *Partition, leader int32) {
 	p.Leader = leader
 	p.unreplicated = 0
 	p.elected = time.Now()
+	p.HasFailedToLoad = false
 	p.stuckSince = time.Time{}
 	p.epoch++
 	p.version++

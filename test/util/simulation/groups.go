@@ -111,7 +111,7 @@ func (c *Cluster) OffsetsPartition(group string) *Partition {
 // HasCoordinator reports whether a broker accepts the commits of a group.
 func (c *Cluster) HasCoordinator(g *Group) bool {
 	p := c.OffsetsPartition(g.Name)
-	return c.HasLeader(p) && !c.Brokers[p.Leader].KeepsLoading
+	return c.HasLeader(p) && !c.Brokers[p.Leader].KeepsLoading && !p.HasFailedToLoad
 }
 
 // consume lets the application read and commit. It starts at the start of the log, and continues at the end if its

@@ -63,6 +63,8 @@ type Partition struct {
 	ElectionFailed time.Time
 	// WasElectionSent is false if that client had no connection for its request.
 	WasElectionSent bool
+	// HasFailedToLoad is true if the leader could not load the groups in this partition. The next leader can.
+	HasFailedToLoad bool
 	Log
 
 	// target contains the replicas after the reassignment that started at moved.
