@@ -18,9 +18,9 @@ const (
 	RetryDelay = 15 * time.Minute
 	// MaxAge is when an unanswered request is forgotten.
 	MaxAge = 7 * 24 * time.Hour
-	// AnswerTime is how long a healthy broker may need to answer. A process that finds the limit used up by younger
-	// requests checks it again after each TurnInterval.
-	AnswerTime   = 3 * time.Second
+	// AnswerTime is how long a healthy broker may need to answer.
+	AnswerTime = 3 * time.Second
+	// TurnInterval is how often a process checks the limit again while requests within their AnswerTime use it up.
 	TurnInterval = 50 * time.Millisecond
 )
 
