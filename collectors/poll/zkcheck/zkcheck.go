@@ -102,8 +102,8 @@ func (c *Check) Ask(ctx context.Context, r *round.Round) {
 	}
 }
 
-// choose returns one of the brokers with the fewest unanswered requests, if the limit allows another one. It chooses
-// anew each time, so that instances with different state directories do not keep asking the same broker.
+// choose returns one of the brokers with the fewest unanswered requests, if the limit allows another one. It does not
+// keep its choice, so that instances with different state directories do not all settle on the same broker.
 func (c *Check) choose(ctx context.Context, r *round.Round) (n kafka.Node, ok bool) {
 	// The seed keeps a poll on a fake clock repeatable.
 	addresses := crc32.ChecksumIEEE([]byte(strings.Join(r.Config.Kafka.Brokers, ",")))
