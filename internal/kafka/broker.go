@@ -26,6 +26,8 @@ type Identity struct {
 
 	Timestamps    bool // OffsetsSince (0.10.1)
 	StableOffsets bool // ListOffsets supports LastStable (0.11)
+	LocalStart    bool // ListOffsets supports LocalStart (3.5)
+	TieredEnd     bool // ListOffsets supports TieredEnd (3.9)
 
 	NamesController  bool // Metadata names the controller (0.10); any broker in KRaft
 	HasAssignment    bool // Metadata has the complete assignment, in order (0.11)
@@ -60,6 +62,8 @@ func newIdentity(known apiVersions, level int16) Identity {
 
 		Timestamps:    known.supports(kmsg.ListOffsets, 1),
 		StableOffsets: known.supports(kmsg.ListOffsets, 2),
+		LocalStart:    known.supports(kmsg.ListOffsets, localStartVersion),
+		TieredEnd:     known.supports(kmsg.ListOffsets, tieredEndVersion),
 
 		NamesController:  known.supports(kmsg.Metadata, 1),
 		HasAssignment:    known.supports(kmsg.Metadata, 4),

@@ -83,7 +83,7 @@ func TestIdentityOfRealBrokers(t *testing.T) {
 func TestIdentityCapabilities(t *testing.T) {
 	all := Identity{
 		Release: "4.4", Mode: cluster.ModeKRaft, SupportsAPIVersions: true,
-		EmptyGroups: true, AllOffsets: true, BatchOffsets: true, Timestamps: true, StableOffsets: true,
+		EmptyGroups: true, AllOffsets: true, BatchOffsets: true, Timestamps: true, StableOffsets: true, LocalStart: true, TieredEnd: true,
 		NamesController: true, HasAssignment: true, Configs: true, LogDirs: true,
 		Reassignments: true, DescribesCluster: true, Quorum: true, EligibleLeaders: true, ElectLeaders: true,
 	}
@@ -95,6 +95,8 @@ func TestIdentityCapabilities(t *testing.T) {
 	of28 := of39
 	of28.Release = "2.8"
 	of28.BatchOffsets = false
+	of28.LocalStart = false
+	of28.TieredEnd = false
 	of24 := of28
 	of24.Release = "2.4"
 	of24.DescribesCluster = false

@@ -21,6 +21,13 @@ const (
 	Earliest Position = Position(sarama.OffsetOldest) // log start offset
 	Latest   Position = Position(sarama.OffsetNewest) // high watermark
 
+	// LocalStart is the first offset on the leader's own disk. It is supported since Kafka 3.5 (see Identity.LocalStart).
+	LocalStart Position = -4
+
+	// TieredEnd is the offset after the last one in tiered storage, or 0 if nothing has been copied there. It is
+	// supported since Kafka 3.9 (see Identity.TieredEnd).
+	TieredEnd Position = -5
+
 	// LastStable is the last stable offset, the end of the log for consumers with
 	// isolation.level=read_committed. It is supported since Kafka 0.11 (see
 	// Identity.StableOffsets). The value is not part of the protocol, which uses the isolation
@@ -46,7 +53,9 @@ const (
 	timestampVersion      = 1 // oldest version with lookups by timestamp
 	lastStableVersion     = 2 // oldest version with isolation levels
 	leaderEpochVersion    = 4 // oldest version with leader epochs
-	maxListOffsetsVersion = 6 // newest version that is used; later ones only add positions
+	maxListOffsetsVersion = 6 // newest version that is used unless the position needs a later one
+	localStartVersion     = 8 // oldest version with LocalStart
+	tieredEndVersion      = 9 // oldest version with TieredEnd
 )
 
 // ErrNoOffset is returned for partitions without an offset in the response.
@@ -74,6 +83,12 @@ func (c *Client) ListOffsets(ctx context.Context, n Node, position Position, req
 		versions.oldest = lastStableVersion
 	case LogEnd:
 		request.ReplicaID = debuggingReplicaID
+	case LocalStart:
+		versions = versionRange{oldest: localStartVersion, newest: localStartVersion}
+		timestamp = int64(position)
+	case TieredEnd:
+		versions = versionRange{oldest: tieredEndVersion, newest: tieredEndVersion}
+		timestamp = int64(position)
 	default:
 		timestamp = int64(position)
 	}
@@ -99,7 +114,7 @@ func (c *Client) ListOffsets(ctx context.Context, n Node, position Position, req
 		result.Epochs = splitByTopic(slices.Repeat([]int32{-1}, partitions), requested)
 	}
 	for _, topic := range response.Topics {
-		result.add(n, topic, requested[topic.Topic])
+		result.add(n, position, topic, requested[topic.Topic])
 	}
 	// A service that ignores the replica ID denies what it does not lead, which is no sign of a wrong broker.
 	if position == LogEnd {
@@ -141,10 +156,14 @@ func splitByTopic[T any](all []T, requested map[string][]int32) map[string][]T {
 }
 
 // add adds the partitions of a topic that were requested.
-func (l *LogOffsets) add(n Node, topic kmsg.ListOffsetsResponseTopic, requested []int32) {
+func (l *LogOffsets) add(n Node, position Position, topic kmsg.ListOffsetsResponseTopic, requested []int32) {
 	offsets := l.Offsets[topic.Topic]
 	epochs := l.Epochs[topic.Topic]
 	for _, p := range topic.Partitions {
+		// Kafka responds with the last offset, or with -1, which would look like a failure.
+		if position == TieredEnd {
+			p.Offset++
+		}
 		if i, isRequested := slices.BinarySearch(requested, p.Partition); isRequested {
 			o := partitionOffset(n, topic.Topic, p)
 			offsets[i] = o.Offset

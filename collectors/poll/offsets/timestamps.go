@@ -93,7 +93,7 @@ type leaderSearch struct {
 	// topicSizes contains how many partitions of each topic the next request may have. A topic has to earn its own size,
 	// so that the pace of cheap topics does not apply to an expensive one.
 	topicSizes map[string]int
-	// partitionErr is the error of one of the partitions whose search has failed.
+	// partitionErr is the error of one of the partitions whose search has failed or could not begin.
 	partitionErr error
 }
 
@@ -102,29 +102,13 @@ func (r *leaderSearch) runWithBackoff(ctx context.Context) error {
 	if err := r.backoff.Check(r.Started); err != nil {
 		return err
 	}
-	r.dropUnsupported()
+	r.dropUnsupported(ctx)
 	r.begin()
 	err := r.run(ctx)
 	if !kafka.IsRetriable(err) {
 		r.backoff.Record(r.Started, err, retry.Fixed(TimestampBackoff))
 	}
 	return err
-}
-
-// dropUnsupported ends the searches on old releases, which have no timestamps, and in topics in tiered storage, which the
-// broker might have to fetch.
-func (r *leaderSearch) dropUnsupported() {
-	identity := r.Kafka.Identity(r.node)
-	r.pending = slices.DeleteFunc(r.pending, func(s logSearch) bool {
-		if identity.Timestamps && r.Configs.IsLocal(s.topic, identity.Release) {
-			return false
-		}
-		// Unread configs may yet show that the topic is local, and an unsupported lookup is not repeated for an hour.
-		if r.Configs.HasTopic(s.topic) || !identity.Configs {
-			r.found = append(r.found, lag.TimestampOffset{Topic: s.topic, Partition: s.partition, Unsupported: true})
-		}
-		return true
-	})
 }
 
 // begin divides the first request among the topics. They take turns, so that none waits for all partitions of another.

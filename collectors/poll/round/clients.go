@@ -42,7 +42,7 @@ type Configs interface {
 	OffsetsRetention(r *Round) time.Duration
 	TransactionTimeout() time.Duration
 	HasTopic(topic string) bool
-	IsLocal(topic, release string) bool
+	IsLocal(topic, release string) (isLocal, known bool)
 	ReadableTopic(metadata *cluster.TopicMetadata) (string, error)
 	RecordDenial(t *cluster.Topic, denial cluster.Fault)
 }

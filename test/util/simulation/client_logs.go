@@ -110,8 +110,10 @@ func (l *Log) endOfEpoch(epoch int32) int64 {
 
 func (l *Log) offset(position kafka.Position) int64 {
 	switch position {
-	case kafka.Earliest:
+	case kafka.Earliest, kafka.LocalStart:
 		return l.Start
+	case kafka.TieredEnd:
+		return 0
 	case kafka.LastStable:
 		return l.lastStable()
 	default:

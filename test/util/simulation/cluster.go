@@ -26,13 +26,13 @@ var Releases = map[string]kafka.Identity{
 		Release: bridgeRelease, Mode: cluster.ModeZooKeeper, SupportsAPIVersions: true,
 		EmptyGroups: true, AllOffsets: true, Timestamps: true, StableOffsets: true, NamesController: true,
 		HasAssignment: true, Configs: true, LogDirs: true, Reassignments: true, DescribesCluster: true, ElectLeaders: true,
-		BatchOffsets: true,
+		BatchOffsets: true, LocalStart: true, TieredEnd: true,
 	},
 	"4.4": {
 		Release: "4.4", Mode: cluster.ModeKRaft, SupportsAPIVersions: true,
 		EmptyGroups: true, AllOffsets: true, Timestamps: true, StableOffsets: true, NamesController: true,
 		HasAssignment: true, Configs: true, LogDirs: true, Reassignments: true, DescribesCluster: true, ElectLeaders: true,
-		BatchOffsets: true, Quorum: true, EligibleLeaders: true,
+		BatchOffsets: true, LocalStart: true, TieredEnd: true, Quorum: true, EligibleLeaders: true,
 	},
 }
 
