@@ -22,6 +22,8 @@ type age struct {
 	hint time.Duration
 	// mayBeInvisible is true if records wait that consumers may skip, such as transaction markers.
 	mayBeInvisible bool
+	// skipsMarkers is true if the age leaves out older records, because they may be transaction markers.
+	skipsMarkers bool
 }
 
 // ofMessage returns the lower bound for the age of the message that is in the log now, which is what retention applies to.
@@ -96,7 +98,7 @@ func (l *lagTime) value() cluster.Age {
 // lagTime returns the lag in seconds of a partition that has been measured.
 func (p *partition) lagTime(now time.Time) lagTime {
 	if p.age.estimate.Known() {
-		return lagTime{highest: p.age.estimate}
+		return lagTime{highest: p.age.estimate, isPartial: p.age.skipsMarkers}
 	}
 	// The message for which the group was waiting keeps aging while the partition cannot be read.
 	if _, latest, ok := p.log.writeTimeBounds(p.history.lastCommit); ok && !p.isReadable {
@@ -221,12 +223,7 @@ func (g *group) measurePartition(t *topic, p *partition) age {
 	if w.mayBeInvisible() {
 		return invisibleAge(g.fillWindow(t, p))
 	}
-	var a age
-	if written, isPrecise := p.log.writeTime(next, g.now, g.resolution()); isPrecise {
-		// If the clock was set back, the age is negative and so unknown.
-		a.estimate = cluster.AgeOf(ageAt(g.now, written.UnixMilli()))
-	}
-	a.least, a.most = p.log.observedAge(next, g.now)
+	a := g.ageOf(p, next)
 	a.hint = a.estimate.Duration()
 	switch {
 	case !w.mayStopAtMarkers, w.writtenApart:
@@ -239,6 +236,7 @@ func (g *group) measurePartition(t *topic, p *partition) age {
 			return invisibleAge(g.fillWindow(t, p))
 		}
 	}
+	a = g.skipMarkers(p, next, a)
 	byTimeline := max(a.least, a.estimate.Duration())
 	a.least = p.history.waiting.raise(last.committed, byTimeline, g.now)
 	// After an unclean election, the message at the offset may be older or younger than the timeline says.
@@ -255,6 +253,39 @@ func (g *group) measurePartition(t *topic, p *partition) age {
 		a.most = a.least
 	}
 	return a
+}
+
+// ageOf returns what the history of a log shows about the age of the record at an offset.
+func (g *group) ageOf(p *partition, offset int64) (a age) {
+	if written, isPrecise := p.log.writeTime(offset, g.now, g.resolution()); isPrecise {
+		// If the clock was set back, the age is negative and so unknown.
+		a.estimate = cluster.AgeOf(ageAt(g.now, written.UnixMilli()))
+	}
+	a.least, a.most = p.log.observedAge(offset, g.now)
+	return a
+}
+
+// skipMarkers replaces the age of the next record with that of the messages after a pause in the log, if the group may
+// have rested before transaction markers during that pause.
+func (g *group) skipMarkers(p *partition, next int64, a age) age {
+	if !p.window.mayStopAtMarkers || next != p.window.last().committed {
+		return a
+	}
+	pause, found := p.log.pauseAfterMarkers(next)
+	if !found {
+		return a
+	}
+	// New messages do not resolve an alert for the records before them, which an open transaction may be blocking.
+	if m := g.memory; m.isLagging() && m.Oldest.UnixMilli() <= pause.first+g.resolution().Milliseconds() {
+		return a
+	}
+	if wait := &p.history.waiting; wait.since < pause.last-g.resolution().Milliseconds() {
+		*wait = waiting{}
+	}
+	after := g.ageOf(p, pause.end)
+	after.hint = a.hint
+	after.skipsMarkers = true
+	return after
 }
 
 // oldestUnread returns the offset of the oldest message that a group has not read, if that is before the end of the log.

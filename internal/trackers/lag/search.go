@@ -103,6 +103,20 @@ func (plan *searchPlan) addUnread(offsets *cluster.GroupOffsets, mayWait bool) {
 		if hasTransactions {
 			plan.add(topic, p, &logs[p.ID].timeline, p.End.Int()-1)
 		}
+		if hasTransactions && next == c.Offset.Int() {
+			plan.addAfterMarkers(topic, p, &logs[p.ID].timeline, next)
+		}
+	}
+}
+
+// addAfterMarkers adds the record that counts as the oldest unread message if the one at an offset is a transaction marker.
+func (plan *searchPlan) addAfterMarkers(topic *cluster.Topic, p *cluster.Partition, log *timeline, offset int64) {
+	after := offset + 1
+	if pause, found := log.pauseAfterMarkers(offset); found {
+		after = pause.end
+	}
+	if after < p.End.Int() {
+		plan.add(topic, p, log, after)
 	}
 }
 

@@ -215,6 +215,23 @@ func (t *timeline) isWrittenApart(offset int64, limit time.Duration) bool {
 	return last > first+limit.Milliseconds()
 }
 
+// pauseAfterMarkers returns the mark at which the log has paused before it grew again, if the records from an offset up
+// to that mark are so few and so close together that they may all be transaction markers.
+func (t *timeline) pauseAfterMarkers(offset int64) (pause mark, found bool) {
+	first := t.indexAbove(offset)
+	for i := first; i < len(t.marks)-1 && t.marks[i].end-offset <= maxMarkers; i++ {
+		m := t.marks[i]
+		if m.last > m.first+maxTransaction.Milliseconds() {
+			return m, true
+		}
+		// The next record was written too long after the first.
+		if m.last > t.marks[first].first+maxTransaction.Milliseconds() {
+			break
+		}
+	}
+	return mark{}, false
+}
+
 // insert adds a mark or merges it with the mark at the same offset. It reports whether the
 // timeline changed.
 func (t *timeline) insert(m mark) (changed bool) {
