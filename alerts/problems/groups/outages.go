@@ -88,7 +88,7 @@ func alertingCause(d *detect.Detector, o detect.Outage) *detect.Finding {
 // failsByItself reports whether there is evidence that the outage is not what has stopped a group.
 func failsByItself(d *detect.Detector, g *cluster.Group, o detect.Outage) bool {
 	// It was already lagging when evenkeel first saw it.
-	if !g.DueSince.IsZero() {
+	if g.WasLagging {
 		return true
 	}
 	if g.CommitsChanged.Sub(o.Start) > detect.OutageMargin {

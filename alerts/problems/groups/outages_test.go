@@ -65,7 +65,7 @@ func TestGroupInOutage(t *testing.T) {
 		"offsets in ZooKeeper": {rejecting: []string{offsets}, change: func(g *cluster.Group) { g.InZooKeeper = true }, alerts: true},
 		"failing before":       {rejecting: []string{"", "t", "t"}, alerts: true},
 		"members left before":  {rejecting: []string{"t"}, change: leftAgo(2 * time.Minute), alerts: true},
-		"lagging at the start": {rejecting: []string{"t"}, change: func(g *cluster.Group) { g.DueSince = g.LateSince }, alerts: true},
+		"lagging at the start": {rejecting: []string{"t"}, change: func(g *cluster.Group) { g.WasLagging = true }, alerts: true},
 		"keeps committing":     {rejecting: []string{"t", "t", "t"}, change: func(g *cluster.Group) { g.CommitsChanged = g.LateSince }, alerts: true},
 		"no recovery":          {rejecting: []string{"t", ""}, alerts: true},
 		"loses messages":       {rejecting: []string{"t"}, change: func(g *cluster.Group) { g.LostAt = g.LateSince }, alerts: true},

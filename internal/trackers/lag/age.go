@@ -20,6 +20,8 @@ type age struct {
 	estimate cluster.Age
 	// hint is a lower bound that relies on the producers' timestamps. It only helps to find retired groups.
 	hint time.Duration
+	// confirmed is the highest lower bound that comes from a log with current timestamps.
+	confirmed time.Duration
 	// mayBeInvisible is true if records wait that consumers may skip, such as transaction markers.
 	mayBeInvisible bool
 	// skipsMarkers is true if the age leaves out older records, because they may be transaction markers.
@@ -43,6 +45,7 @@ func (g *group) addAge(t *topic, a age) {
 		a.most -= t.retryDelay
 	}
 	g.age.most = max(g.age.most, a.most)
+	g.age.confirmed = max(g.age.confirmed, a.confirmed-t.retryDelay)
 	g.age.hint = max(g.age.hint, a.hint-t.retryDelay)
 	g.age.mayBeInvisible = g.age.mayBeInvisible || a.mayBeInvisible
 }
@@ -251,6 +254,9 @@ func (g *group) measurePartition(t *topic, p *partition) age {
 	}
 	if a.estimate.Known() || a.most < a.least {
 		a.most = a.least
+	}
+	if p.log.hasCurrentTimestamps {
+		a.confirmed = a.least
 	}
 	return a
 }

@@ -163,6 +163,7 @@ func (t *timeline) addResult(r TimestampOffset, logStart int64, now time.Time, r
 		t.pauseLookups(now) // missing or implausible timestamp
 		return
 	default:
+		t.hasCurrentTimestamps = t.hasCurrentTimestamps || ageAt(now, written) <= 2*resolution
 		written = min(written, latest)
 		start := r.Offset.Int()
 		if r.Asked.UnixMilli() <= 0 {

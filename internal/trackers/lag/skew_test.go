@@ -132,3 +132,27 @@ func TestSkewStaysWhileOldMessagesAreUnread(t *testing.T) {
 	log.prune()
 	clustertest.Equal(t, "skew", log.skew.millis, time.Hour.Milliseconds())
 }
+
+func TestOnlyConfirmedTimestampsShortenTheDelay(t *testing.T) {
+	for name, c := range map[string]struct {
+		skew                    time.Duration
+		isIdle, restarts, isDue bool
+	}{
+		"busy log":                {isDue: true},
+		"busy log and a restart":  {restarts: true, isDue: true},
+		"backfill that has ended": {skew: 3 * time.Hour, isIdle: true},
+	} {
+		f, log := newSkewedTest(t, &c.skew, time.Hour)
+		if c.isIdle {
+			log.times = log.times[:log.end(f.now)]
+		}
+		f.polls(3, nil)
+		if c.restarts {
+			f.restart()
+		}
+		g := f.polls(windowSlots+1, nil)
+		clustertest.Equal(t, name+": shows an age", g.LagTime.Known(), true)
+		clustertest.Equal(t, name+": was lagging", g.WasLagging, true)
+		clustertest.Equal(t, name+": delay has begun", !g.DueSince.IsZero(), c.isDue)
+	}
+}

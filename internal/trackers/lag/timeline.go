@@ -38,6 +38,9 @@ type timeline struct {
 	isTested bool
 	// hasFailedLookups is true if the timestamps have ever been missing, implausible or skewed.
 	hasFailedLookups bool
+	// hasCurrentTimestamps is true once a lookup has found a message whose timestamp is the time of that lookup. Until
+	// then, the timestamps may be the times of past events.
+	hasCurrentTimestamps bool
 	// wasMisdated is true in a poll that has widened the marks from wrong timestamps.
 	wasMisdated bool
 	skew        skew
