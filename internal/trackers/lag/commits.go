@@ -96,10 +96,21 @@ func (h *history) recordCommits(g *group) {
 		for j := range t.partitions {
 			h.recordCommit(g, &t, &t.partitions[j])
 		}
+		// The first poll of a process has no earlier commits but the saved sum.
+		if !h.known && t.hasPassedSavedSum() {
+			t.hasAdvanced = true
+			t.hasChanged = true
+			g.hasChanged = true
+		}
 		g.topics = append(g.topics, t)
 	}
 	h.known = h.known || !g.OffsetsUnknown
 	maps.DeleteFunc(h.topics, func(topic string, _ *topicHistory) bool { return g.isGone(topic) })
+}
+
+func (t *topic) hasPassedSavedSum() bool {
+	sum, known := t.offsets.CommittedSum()
+	return known && t.logs.Committed > 0 && sum > t.logs.Committed
 }
 
 func (h *history) recordCommit(g *group, t *topic, p *partition) {

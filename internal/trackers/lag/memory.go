@@ -45,6 +45,9 @@ type GroupLogs struct {
 	// committed the very end of the log. It is only kept in clusters with transactions.
 	ReachedEnd []byte  `json:"reached_end,omitempty"`
 	Witness    Witness `json:"witness,omitzero"`
+	// Committed belongs to the consumption stage. It is the sum of the committed offsets while only a commit can show
+	// which of several topics the group consumes, and 0 otherwise.
+	Committed int64 `json:"committed,omitempty"`
 	// Overtaken belongs to the status stage. It is how far the committed offsets are before the starts of the logs.
 	Overtaken int64 `json:"overtaken,omitempty"`
 	// MessageSize and LosesBySize belong to the forecast. MessageSize is the last known average, if the topic has
@@ -136,7 +139,7 @@ func (m *GroupMemory) savedGroup() cluster.SavedGroup {
 }
 
 func (m *GroupMemory) setLogs(topic string, l GroupLogs) {
-	if l.ReachedEnd == nil && l.MessageSize == 0 && l.Overtaken == 0 && l.Witness.Since.IsZero() {
+	if l.ReachedEnd == nil && l.MessageSize == 0 && l.Committed == 0 && l.Overtaken == 0 && l.Witness.Since.IsZero() {
 		delete(m.Logs, topic)
 		return
 	}

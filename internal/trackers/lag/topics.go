@@ -32,8 +32,21 @@ func (c *consumption) observe(g *group) {
 		}
 		c.observeArrivals(g, t)
 		c.classify(g, t)
+		c.saveCommitted(g, t)
 	}
 	c.forgetTopics(g)
+}
+
+// saveCommitted lets the next process notice a commit that it has missed. Otherwise it would go on counting the age of
+// messages in topics that the group has left.
+func (c *consumption) saveCommitted(g *group, t *topic) {
+	if c.KnowsTopics || !g.memory.MembersSeen.IsZero() || len(g.Topics) < 2 {
+		t.logs.Committed = 0
+		return
+	}
+	if sum, known := t.offsets.CommittedSum(); known && !g.OffsetsUnknown && !t.Unreadable {
+		t.logs.Committed = sum
+	}
 }
 
 func (c *consumption) classify(g *group, t *topic) {

@@ -32,6 +32,9 @@ type trackerTest struct {
 	failed    error // error of the groups
 	last      *cluster.Snapshot
 
+	// moreOffsets are those in the topics of more.
+	moreOffsets []cluster.GroupOffsets
+
 	beforePoll func()
 	// lookUp answers the lookups in all partitions, unless it is nil. asked counts them.
 	lookUp func(at time.Time) TimestampOffset
@@ -78,6 +81,7 @@ func (f *trackerTest) poll() cluster.Group {
 		}
 	}
 	g.Topics[0].Topic = f.topic.Name
+	g.Topics = append(cluster.CloneOffsets(f.moreOffsets), g.Topics...)
 	s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{g}, Old: f.old, OldUnknown: f.unread})
 	if f.failed != nil {
 		s.Groups = cluster.FailedResult[*cluster.Groups](f.failed)
