@@ -24,8 +24,8 @@ type age struct {
 	confirmed time.Duration
 	// mayBeInvisible is true if records wait that consumers may skip, such as transaction markers.
 	mayBeInvisible bool
-	// skipsMarkers is true if the age leaves out older records, because they may be transaction markers.
-	skipsMarkers bool
+	// skipsRecords is true if the age leaves out older records, which may be transaction markers or already finished.
+	skipsRecords bool
 }
 
 // ofMessage returns the lower bound for the age of the message that is in the log now, which is what retention applies to.
@@ -101,7 +101,7 @@ func (l *lagTime) value() cluster.Age {
 // lagTime returns the lag in seconds of a partition that has been measured.
 func (p *partition) lagTime(now time.Time) lagTime {
 	if p.age.estimate.Known() {
-		return lagTime{highest: p.age.estimate, isPartial: p.age.skipsMarkers}
+		return lagTime{highest: p.age.estimate, isPartial: p.age.skipsRecords}
 	}
 	// The message for which the group was waiting keeps aging while the partition cannot be read.
 	if _, latest, ok := p.log.writeTimeBounds(p.history.lastCommit); ok && !p.isReadable {
@@ -221,7 +221,7 @@ func (g *group) measurePartition(t *topic, p *partition) age {
 	case p.history.waiting.beganAhead:
 		p.history.waiting = waiting{}
 	}
-	next := oldestUnread(t.offsets, p.commit.Offset, p.Partition)
+	next := oldestUnread(t.history, t.offsets, p.commit.Offset, p.Partition)
 	w.writtenApart = w.mayStopAtMarkers && p.log.isWrittenApart(next, g.longestTransaction())
 	if w.mayBeInvisible() {
 		return invisibleAge(g.fillWindow(t, p))
@@ -254,6 +254,12 @@ func (g *group) measurePartition(t *topic, p *partition) age {
 	}
 	if a.estimate.Known() || a.most < a.least {
 		a.most = a.least
+	}
+	// A lagging share group may still be holding the message at its start offset, which a new process has yet to find out.
+	if start := max(p.commit.Offset.Int(), p.Start.Int()); w.isShared && start < next && g.memory.isLagging() {
+		_, a.most = p.log.observedAge(start, g.now)
+		a.most = max(a.most, a.least)
+		a.skipsRecords = true
 	}
 	if p.log.hasCurrentTimestamps {
 		a.confirmed = a.least
@@ -290,13 +296,14 @@ func (g *group) skipMarkers(p *partition, next int64, a age) age {
 	}
 	after := g.ageOf(p, pause.end)
 	after.hint = a.hint
-	after.skipsMarkers = true
+	after.skipsRecords = true
 	return after
 }
 
 // oldestUnread returns the offset of the oldest message that a group has not read, if that is before the end of the log.
-func oldestUnread(offsets *cluster.GroupOffsets, committed cluster.Offset, p *cluster.Partition) int64 {
-	if offsets.ShareLags != nil {
+// The history may be nil.
+func oldestUnread(h *topicHistory, offsets *cluster.GroupOffsets, committed cluster.Offset, p *cluster.Partition) int64 {
+	if offsets.ShareLags != nil && !h.holdsStart(p.ID, committed) {
 		// The oldest of N messages that are not processed is at most N before the end.
 		return p.End.Int() - shareLag(offsets, p)
 	}

@@ -120,7 +120,7 @@ func (h *history) recordCommit(g *group, t *topic, p *partition) {
 	p.wasReadInSlot = p.history.commits[g.slot] >= 0
 	hasChanged := p.history.record(g.slot, p.commit.Offset)
 	if t.offsets.ShareLags != nil {
-		hasChanged = t.history.recordShared(p.ID, g.slot, p.commit.Offset, shareLag(t.offsets, p.Partition)) || hasChanged
+		hasChanged = t.history.recordShared(p.Partition, g.slot, p.commit.Offset, shareLag(t.offsets, p.Partition)) || hasChanged
 	}
 	// A commit that appears along with its partition may be an old one, from before the topic was recreated or hidden.
 	wasVisible := p.before != noCommit || int(p.ID) < g.hadPartitions[t.Name]
@@ -135,43 +135,6 @@ func (h *history) recordCommit(g *group, t *topic, p *partition) {
 	} else if p.history.changed == 0 {
 		p.history.changed = cmp.Or(g.memory.CommitsChanged, g.memory.Known).Unix()
 	}
-}
-
-// sharedHistory contains the progress of a share group. Its members process messages in any order,
-// so the start offset may stay the same while they work. Therefore the position also advances by
-// each decrease of the lag.
-type sharedHistory struct {
-	// These values are from the previous snapshot.
-	start, position, lag int64
-	// lags contains the lag for each slot of partitionHistory.commits.
-	lags [windowSlots]int64
-}
-
-// recordShared adds the start offset and lag of a share group and reports whether its position
-// changed.
-func (t *topicHistory) recordShared(id int32, slot int, startOffset cluster.Offset, lag int64) (changed bool) {
-	p := &t.partitions[id]
-	if !startOffset.Known() || lag < 0 {
-		p.commits[slot] = -1
-		return false
-	}
-	start := startOffset.Int()
-	if t.shared[id] == nil {
-		t.shared = put(t.shared, id, &sharedHistory{start: start, position: start, lag: lag})
-	}
-	s := t.shared[id]
-	position := max(start, s.position+max(s.lag-lag, 0))
-	// The start offset only moves back if the offsets were reset.
-	if start < s.start {
-		position = start
-	}
-	changed = position != s.position
-	s.start = start
-	s.position = position
-	s.lag = lag
-	p.commits[slot] = position
-	s.lags[slot] = lag
-	return changed
 }
 
 const (
@@ -297,17 +260,6 @@ func findCommit(commits []cluster.Commit, partition int32) (index int, found boo
 		return int(partition), true
 	}
 	return slices.BinarySearchFunc(commits, partition, func(c cluster.Commit, id int32) int { return cmp.Compare(c.Partition, id) })
-}
-
-// shareLag returns the lag of a share group, or -1 if it is unknown. Kafka may count messages that
-// are already deleted.
-func shareLag(g *cluster.GroupOffsets, p *cluster.Partition) int64 {
-	lag, lagKnown := g.ShareLags[p.ID]
-	size, sizeKnown := cluster.Lag(p.End, p.Start)
-	if !lagKnown || !sizeKnown {
-		return -1
-	}
-	return min(lag, size)
 }
 
 // activity is when a group had members or new commits. Times are zero if evenkeel has not seen that.

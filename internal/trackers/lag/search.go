@@ -44,7 +44,7 @@ func Searches(lookups OffsetLookups, s *cluster.Snapshot) map[string]map[int32]*
 	if groups, ok := s.Groups.Get(); ok && lookups.tracker != nil {
 		for g := range cluster.AllGroups(groups) {
 			for i := range g.Topics {
-				plan.addUnread(&g.Topics[i], lookups.hasNextPoll && g.Members > 0)
+				plan.addUnread(t.histories[g.Name], &g.Topics[i], lookups.hasNextPoll && g.Members > 0)
 			}
 		}
 	}
@@ -76,20 +76,24 @@ type searchPlan struct {
 }
 
 // addUnread adds the oldest unread message in each partition of a topic, unless its age is known. If mayWait is true,
-// it leaves out those that the group is about to read.
-func (plan *searchPlan) addUnread(offsets *cluster.GroupOffsets, mayWait bool) {
+// it leaves out those that the group is about to read. The history is nil for a new group.
+func (plan *searchPlan) addUnread(h *history, offsets *cluster.GroupOffsets, mayWait bool) {
 	topic := plan.metadata.Topic(offsets.Topic)
 	if !topic.IsMonitored() {
 		return
 	}
 	logs := plan.logs.add(topic).partitions
 	hasTransactions := plan.metadata.Topic(transactionsTopic) != nil
+	var known *topicHistory
+	if h != nil {
+		known = h.topics[topic.Name]
+	}
 	for _, c := range offsets.Commits {
 		p := topic.Partition(c.Partition)
 		if !hasLog(topic, p) || !c.Offset.Known() {
 			continue
 		}
-		next := oldestUnread(offsets, c.Offset, p)
+		next := oldestUnread(known, offsets, c.Offset, p)
 		if next >= p.End.Int() {
 			continue
 		}

@@ -68,6 +68,44 @@ func TestShareGroupAge(t *testing.T) {
 	clustertest.Equal(t, "after all messages were deleted", f.poll().Verdict.Status, cluster.StatusOK)
 }
 
+func TestShareGroupHoldsOldMessage(t *testing.T) {
+	f := newShareTest(t)
+	f.start = 100
+	f.poll()
+	f.lag = 1
+	produce := func() { f.end(0, f.topic.Partitions[0].End.Int()+10) }
+	g := f.polls(int(20*time.Minute/interval), produce)
+	f.expectLagTime(g, 20*time.Minute)
+	clustertest.Equal(t, "lagging", !g.LateSince.IsZero(), true)
+
+	f.restart()
+	after := f.polls(1, produce)
+	clustertest.Equal(t, "lower bound after a restart", after.IsLagTimePartial, true)
+	after = f.polls(2, produce)
+	f.expectLagTime(after, 20*time.Minute)
+	clustertest.Equal(t, "lagging since", after.LateSince, g.LateSince)
+
+	// The start offset moves only with the acknowledgement after that of the held message.
+	f.lag = 0
+	clustertest.Equal(t, "lagging without lag", !f.poll().LateSince.IsZero(), false)
+	f.lag = 10
+	f.expectLagTime(f.polls(1, produce), 0)
+}
+
+// The group has stopped with an old start offset. Messages also arrive between the requests for its lag and the log end.
+func TestShareGroupHoldsNothing(t *testing.T) {
+	f := newShareTest(t)
+	f.start = 90
+	f.polls(int(time.Hour/interval), nil)
+	var g cluster.Group
+	for i := range int64(20) {
+		f.lag += 100
+		f.end(0, 100+f.lag+i)
+		g = f.poll()
+	}
+	f.expectLagTime(g, 20*interval)
+}
+
 func TestShareGroupLosesNothing(t *testing.T) {
 	f := newShareTest(t)
 	f.start = 40
