@@ -32,6 +32,8 @@ type Group struct {
 	ExpectedLoss map[string]time.Time `json:"expected_loss,omitempty"`
 	// ExpectedCatchUp is when the group is expected to catch up.
 	ExpectedCatchUp time.Time `json:"expected_catch_up,omitzero"`
+	// Capacity is how many consumers the group needs, while it is slow or catching up.
+	Capacity *cluster.Capacity `json:"capacity,omitempty"`
 	// Abandoned is true if the group has no members and is [exempt] from alerts for one of these reasons: "unused",
 	// "left behind", "used briefly", "replaced" or "copied".
 	Abandoned bool `json:"abandoned,omitempty"`
@@ -120,6 +122,7 @@ func describeGroup(s *cluster.Snapshot, g *cluster.Group, metadata *cluster.Topi
 		CommitsChanged:  Optional(g.CommitsChanged, !g.CommitsChanged.IsZero()),
 		ExpectedLoss:    g.ExpectedLoss,
 		ExpectedCatchUp: g.ExpectedCatchUp,
+		Capacity:        g.Capacity,
 		Abandoned:       g.Abandoned,
 		BetweenRuns:     g.Members == 0 && g.UsualWait > 0 && g.LateSince.IsZero(),
 		AbandonedTopics: g.AbandonedTopics,

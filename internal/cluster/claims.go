@@ -43,7 +43,7 @@ const (
 	ClaimNewDisk      ClaimID = "runs with a new metadata directory"
 )
 
-// These claims are about a group. Its status and its symptom are claims too; see [ClaimOf].
+// These claims are about a group. Its status, its symptom and its capacity are claims too; see [ClaimOf].
 const (
 	ClaimNoMembers   ClaimID = "has no members"
 	ClaimUnreadTopic ClaimID = "does not read one of its topics"
@@ -51,5 +51,7 @@ const (
 	ClaimRetention   ClaimID = "has lost unread messages to retention"
 )
 
-// ClaimOf returns the claim that a group has a status or a symptom.
-func ClaimOf[T GroupStatus | GroupSymptom](finding T) ClaimID { return ClaimID(finding) }
+// ClaimOf returns the claim that a group has a status, a symptom or a capacity.
+func ClaimOf[T GroupStatus | GroupSymptom | CapacityVerdict](finding T) ClaimID {
+	return ClaimID(finding)
+}

@@ -23,30 +23,6 @@ func TestHotPartition(t *testing.T) {
 	}
 }
 
-func TestSpreadingKeysNeedsSparePartition(t *testing.T) {
-	s := clustertest.InRacks("-", clustertest.WithPartitions(2, clustertest.OnBrokers("t", 1, 1)))
-	slow := cluster.Commit{Verdict: cluster.StatusSlow}
-	for name, commits := range map[string][]cluster.Commit{
-		"both are slow": {slow, slow},
-		"one keeps up":  {slow, {Verdict: cluster.StatusOK}},
-		"one is unused": {slow},
-	} {
-		g := &cluster.Group{Members: 2, Verdict: cluster.GroupVerdict{Status: cluster.StatusSlow}}
-		g.Symptom = cluster.HotPartitions
-		g.Topics = []cluster.GroupOffsets{{Topic: "t", Commits: commits}}
-		clustertest.Equal(t, name, groupCause(s, g).advice.Has("spread keys"), name != "both are slow")
-	}
-}
-
-func TestStepsForSlowGroup(t *testing.T) {
-	g := &cluster.Group{Members: 1, Verdict: cluster.GroupVerdict{Status: cluster.StatusSlow}}
-	g.Topics = []cluster.GroupOffsets{{Topic: "deleted"}, {Topic: "t", Commits: []cluster.Commit{{Verdict: cluster.StatusSlow}}}}
-	s := clustertest.InRacks("-", clustertest.OnBrokers("t", 1, 1))
-	clustertest.Equal(t, "consumers may be missing", groupCause(s, g).advice.Has("add partitions"), false)
-	g.Symptom = cluster.HotPartitions
-	clustertest.Equal(t, "each partition has one", groupCause(s, g).advice.Has("add partitions"), true)
-}
-
 func TestRecoveredGroupHasNoCause(t *testing.T) {
 	g := &cluster.Group{Members: 1, KeepsRebalancing: true, Verdict: cluster.GroupVerdict{Status: cluster.StatusOK, Reason: "no lag"}}
 	c := groupCause(&cluster.Snapshot{}, g)

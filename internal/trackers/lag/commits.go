@@ -27,6 +27,7 @@ type history struct {
 	members    [windowSlots]int
 	rebalances rebalances
 	rateChange rateChange
+	throughput throughput
 	lost       map[string]int
 	// awaitsTurn contains when the member of a partition last committed a backlog in another one. It also belongs to the
 	// status stage, and is not kept by member, so that it outlasts a rebalance.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/util/humanize"
 	"github.com/evenkeel/evenkeel/test/util/clustertest"
 )
 
@@ -66,7 +67,7 @@ func TestWhichRateChanged(t *testing.T) {
 				f.restart()
 				g := f.flow(time.Hour, period, c.writes, c.reads, nil)
 				clustertest.Equal(t, "after a restart", g.Symptom, "")
-				if !strings.Contains(g.Verdict.Reason, perSecond(float64(c.writes))) {
+				if !strings.Contains(g.Verdict.Reason, humanize.MessageRate(float64(c.writes))) {
 					t.Errorf("no rates after a restart: %s", g.Verdict.Reason)
 				}
 			})

@@ -47,6 +47,8 @@ type group struct {
 	wasMisdated bool
 	// hasCheckpoints is true if the status of a partition follows from its checkpoints.
 	hasCheckpoints bool
+	// sinceScaledUp is how long ago the group got more members, or 0 if that was before the window.
+	sinceScaledUp time.Duration
 }
 
 // topic is a monitored topic in which a group has offsets.
@@ -200,6 +202,10 @@ func (g *group) fillLatest(t *topic, p *partition, n int) *window {
 		}
 	}
 	p.window.points = points[first:]
+	p.window.trendStart = 0
+	if g.sinceScaledUp > 0 {
+		p.window.startTrendAfter(g.elapsed - g.sinceScaledUp)
+	}
 	p.window.isShared = shared != nil
 	p.window.lastStable = p.Stable
 	if !t.isUnread {

@@ -42,6 +42,10 @@ type rebalances struct {
 	latest [loopRebalances]time.Time
 	// loopSince is when the current loop was recognized, or zero.
 	loopSince time.Time
+	// changed is the last poll that found a rebalance or other members, and scaledUp the last one that found more members
+	// in a running group.
+	changed  time.Time
+	scaledUp time.Time
 
 	state cluster.GroupState
 	epoch int32
@@ -73,6 +77,9 @@ func (r *rebalances) observe(g *cluster.Group, now time.Time, interval time.Dura
 	}
 	r.longestLife = 0
 	var left map[uint64]time.Time
+	if len(r.joined) > 0 && len(g.Clients) > len(r.joined) {
+		r.scaledUp = now
+	}
 	if members != r.members {
 		left = r.observeMembers(g.Clients, now)
 	}
@@ -89,6 +96,9 @@ func (r *rebalances) observe(g *cluster.Group, now time.Time, interval time.Dura
 		r.add(int(g.Epoch-r.epoch), now)
 	case isChanging && r.polls == 0:
 		r.add(1, now)
+	}
+	if !r.since.IsZero() && (isChanging || g.Epoch != r.epoch) {
+		r.changed = now
 	}
 	r.since = cmp.Or(r.since, now)
 	r.state = g.State

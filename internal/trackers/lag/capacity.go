@@ -1,0 +1,377 @@
+package lag
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+const (
+	// rateMargin is the factor by which one rate must exceed another to count as higher.
+	rateMargin = 1.05
+	// Rates that are more than wideFactor apart differ widely.
+	wideFactor = 1.5
+	// savedCapacityWindows is for how many windows a saved capacity stays. After a restart, it takes one window to find
+	// the status of a group, and another to measure its members.
+	savedCapacityWindows = 3
+)
+
+// throughput measures how fast the members of a group read. It is the zero value unless the group is behind and
+// committing, and starts over with each rebalance.
+type throughput struct {
+	// commits contains by member ID the latest commits of a backlog. Their offsets count the messages since the first one.
+	commits map[string][]point
+	ages    ageRange
+}
+
+// ageRange follows the age of the oldest unread message after each commit. If an application delays messages on purpose,
+// that age stays the same while its reads and writes differ.
+type ageRange struct {
+	least   time.Duration
+	most    time.Duration
+	current time.Duration
+	// level is where the age last arrived after changing by more than the tolerance.
+	level     level
+	tolerance time.Duration
+}
+
+func (r *ageRange) observe(g *group) {
+	r.current = g.age.least
+	r.least = min(cmp.Or(r.least, r.current), r.current)
+	r.most = max(r.most, r.current)
+	r.tolerance = max(r.current/precision, g.resolution())
+	if (r.current - r.level.Age).Abs() > r.tolerance {
+		r.level = level{Age: r.current, At: g.now}
+	}
+}
+
+// confirms reports whether the age has been changing as the rates of a member suggest.
+func (r *ageRange) confirms(now time.Time, l *load) bool {
+	pace := math.Abs(l.written-l.speed) / max(l.written, l.speed)
+	if pace*now.Sub(r.level.At).Seconds() > 3*r.tolerance.Seconds() {
+		return false
+	}
+	if l.written > l.speed {
+		return r.current-r.least > r.tolerance
+	}
+	return r.most-r.current > r.tolerance
+}
+
+// load is the work of one member.
+type load struct {
+	// written and committed are messages per second in the window.
+	written   float64
+	committed float64
+	// committedIn splits committed by topic.
+	committedIn map[string]float64
+	lag         int64
+	isBehind    bool
+	// speed is the messages per second that the member reads while it has a backlog, or 0 if that is unknown.
+	speed float64
+
+	// These describe the commits that the current poll has found.
+	advance    int64
+	hasBacklog bool
+	hasSkipped bool
+}
+
+// flow is the messages per second that a partition has received.
+type flow struct {
+	cluster.PartitionName
+	owner *load
+	rate  float64
+	// halves contains the rate in each half of the window.
+	halves [2]float64
+}
+
+// observeCapacity sets the capacity of a group that is behind.
+func (s *status) observeCapacity(g *group, backlogs map[cluster.PartitionName]bool) {
+	t := &g.history.throughput
+	changed := g.history.rebalances.changed
+	g.HasNewMembers = g.now.Sub(changed) < 2*g.windowLength()
+	var measured *cluster.Capacity
+	if g.Verdict.Status.IsReading() && g.Protocol != cluster.GroupTypeShare && changed.Before(g.now) {
+		measured = t.observe(g, backlogs)
+	} else {
+		*t = throughput{}
+	}
+	if measured != nil || !s.keepsCapacity(g) {
+		s.Capacity = measured
+	}
+	g.Capacity = s.Capacity
+}
+
+// keepsCapacity reports whether the capacity from before a restart still stands for one that cannot be measured yet.
+func (s *status) keepsCapacity(g *group) bool {
+	switch c := s.Capacity; {
+	case c == nil, c.Members != g.Members, g.HasNewMembers:
+		return false
+	case g.Verdict.Status != cluster.StatusSlow && g.Verdict.Status != cluster.StatusUnknown:
+		return false
+	default:
+		return c.MeasuredAt.Before(g.history.rebalances.since) && g.now.Sub(c.MeasuredAt) < savedCapacityWindows*g.windowLength()
+	}
+}
+
+// observe records the commits of a poll. It returns nil if the capacity of the group is unknown.
+func (t *throughput) observe(g *group, backlogs map[cluster.PartitionName]bool) *cluster.Capacity {
+	loads, flows, isComplete := measureLoads(g, backlogs)
+	if !isComplete {
+		*t = throughput{}
+		return nil
+	}
+	if g.hasChanged {
+		t.ages.observe(g)
+	}
+	for id, l := range loads {
+		t.record(g, id, l)
+		l.speed = steadySpeed(g, t.commits[id])
+	}
+	c := t.judge(g, slices.Collect(maps.Values(loads)), flows)
+	if c != nil {
+		c.MeasuredAt = g.now
+		c.Members = g.Members
+	}
+	return c
+}
+
+// measureLoads returns the loads by member ID, and the flows of all assigned partitions.
+func measureLoads(g *group, backlogs map[cluster.PartitionName]bool) (loads map[string]*load, flows []flow, isComplete bool) {
+	owners := g.Owners()
+	for i := range g.topics {
+		t := &g.topics[i]
+		for j := range t.partitions {
+			p := &t.partitions[j]
+			name := cluster.PartitionName{Topic: t.Name, Partition: p.ID}
+			if len(owners[name]) == 0 {
+				continue
+			}
+			from, to := ratePeriod(g, p, nil, false)
+			if to.at <= from.at {
+				return nil, nil, false
+			}
+			id := owners[name][0].MemberID
+			delete(owners, name)
+			l := cmp.Or(loads[id], &load{})
+			loads = put(loads, id, l)
+			l.add(t, p, from, to)
+			l.hasBacklog = l.hasBacklog || backlogs[name]
+			flows = append(flows, flow{PartitionName: name, owner: l, rate: writeRate(from, to), halves: g.writeRates(p, from, to)})
+		}
+	}
+	// Kafka also counts the partitions without commits when it divides them among the members.
+	for name := range owners {
+		flows = append(flows, flow{PartitionName: name})
+	}
+	return loads, flows, true
+}
+
+func writeRate(from, to point) float64 {
+	return float64(max(to.end-from.end, 0)) / max((to.at-from.at).Seconds(), 1e-3)
+}
+
+func commitRate(from, to point) float64 {
+	return float64(max(to.committed-from.committed, 0)) / max((to.at-from.at).Seconds(), 1e-3)
+}
+
+// writeRates returns the write rates before and after the middle of the window. They are 0 if its log end is unknown.
+func (g *group) writeRates(p *partition, from, to point) [2]float64 {
+	slot := (g.slot + windowSlots - windowSlots/2) % windowSlots
+	middle := point{at: g.times[slot], end: p.log.ends[slot]}
+	if middle.end < 0 {
+		return [2]float64{}
+	}
+	return [2]float64{writeRate(from, middle), writeRate(middle, to)}
+}
+
+func (l *load) add(t *topic, p *partition, from, to point) {
+	l.written += writeRate(from, to)
+	l.committed += commitRate(from, to)
+	l.committedIn = put(l.committedIn, t.Name, l.committedIn[t.Name]+commitRate(from, to))
+	l.lag += to.lag()
+	l.isBehind = l.isBehind || p.commit.Verdict.IsReading()
+	if p.hasChanged {
+		l.advance += to.committed - p.before
+		l.hasSkipped = l.hasSkipped || p.before < p.Start.Int()
+	}
+}
+
+// record adds a member's new commit, and keeps as many as it takes to cover a window in two halves.
+func (t *throughput) record(g *group, id string, l *load) {
+	if l.advance == 0 {
+		return
+	}
+	// A member that has run out of messages, or has skipped deleted ones, does not show how fast it can read.
+	if !l.hasBacklog || l.hasSkipped {
+		delete(t.commits, id)
+		return
+	}
+	points := t.commits[id]
+	next := point{at: g.elapsed}
+	if len(points) > 0 {
+		next.committed = points[len(points)-1].committed + l.advance
+	}
+	points = append(points, next)
+	for len(points) > 3 && coversWindow(g, points[1:]) {
+		points = points[1:]
+	}
+	t.commits = put(t.commits, id, points)
+}
+
+// coversWindow reports whether some points are as far apart as those of a full window, give or take the timing of polls.
+func coversWindow(g *group, points []point) bool {
+	return points[len(points)-1].at-points[0].at >= g.windowLength()-g.interval*3/2
+}
+
+// steadySpeed returns the messages per second between the commits of a member, or 0 if they show no steady speed.
+func steadySpeed(g *group, points []point) float64 {
+	if len(points) < 3 || !coversWindow(g, points) {
+		return 0
+	}
+	first := points[0]
+	middle := points[len(points)/2]
+	last := points[len(points)-1]
+	// The member may have stopped since.
+	if g.elapsed-last.at > 2*longestGap(points) {
+		return 0
+	}
+	// The member has paused or changed its speed.
+	if differ(commitRate(first, middle), commitRate(middle, last), wideFactor) {
+		return 0
+	}
+	return commitRate(first, last)
+}
+
+func differ(a, b, factor float64) bool { return max(a, b) > factor*min(a, b) }
+
+// judge compares the speed of the members with the writes. It returns nil if that gives no reliable answer.
+func (t *throughput) judge(g *group, loads []*load, flows []flow) *cluster.Capacity {
+	var slowest, fastest float64
+	for _, l := range loads {
+		// A member without a backlog is at least as fast as its commits.
+		fastest = max(fastest, cmp.Or(l.speed, l.committed))
+		if l.speed > 0 {
+			slowest = min(cmp.Or(slowest, l.speed), l.speed)
+		}
+	}
+	isOverloaded := func(l *load) bool { return l.speed > 0 && l.written > l.speed && t.ages.confirms(g.now, l) }
+	switch {
+	case !slices.ContainsFunc(loads, isOverloaded):
+		return t.judgeRecovery(g.now, loads, slowest)
+	case differ(slowest, fastest, wideFactor), isBurst(flows):
+		return nil
+	}
+	if c := judgeBusiestPartition(flows, fastest); c != nil {
+		return c
+	}
+	return judgeConsumers(flows, slowest, g.Members)
+}
+
+// isBurst reports whether the writes in one half of the window say little about those in the other.
+func isBurst(flows []flow) bool {
+	var first, second float64
+	for _, f := range flows {
+		first += f.halves[0]
+		second += f.halves[1]
+	}
+	return differ(first, second, changeFactor)
+}
+
+// judgeRecovery returns nil unless all members that are behind are catching up. The group can be slow all the same,
+// because the lag grows in the partitions that are waiting for their turn.
+func (t *throughput) judgeRecovery(now time.Time, loads []*load, speed float64) *cluster.Capacity {
+	c := &cluster.Capacity{Verdict: cluster.EnoughConsumers, ReadRate: speed}
+	for _, l := range loads {
+		if !l.isBehind {
+			continue
+		}
+		if l.speed <= rateMargin*l.written || !t.ages.confirms(now, l) {
+			return nil
+		}
+		if at := arrival(now, float64(l.lag), l.speed-l.written); at.After(c.CatchUp) {
+			c.CatchUp = at
+		}
+	}
+	if c.CatchUp.IsZero() {
+		return nil
+	}
+	return c
+}
+
+// judgeBusiestPartition returns nil unless a partition keeps receiving more than a consumer reads.
+func judgeBusiestPartition(flows []flow, speed float64) *cluster.Capacity {
+	isTooBusy := func(f flow) bool { return min(f.rate, f.halves[0], f.halves[1]) > rateMargin*speed }
+	busiest := slices.MaxFunc(flows, func(a, b flow) int { return cmp.Compare(a.rate, b.rate) })
+	if !isTooBusy(busiest) {
+		return nil
+	}
+	// The messages of other topics may be what takes the member's time.
+	if busiest.owner.committed > rateMargin*busiest.owner.committedIn[busiest.Topic] {
+		return nil
+	}
+	c := &cluster.Capacity{Verdict: cluster.HotPartition, ReadRate: speed, Topic: busiest.Topic, WriteRate: busiest.rate}
+	var sum, count float64
+	for _, f := range flows {
+		if f.Topic != c.Topic {
+			continue
+		}
+		sum += f.rate
+		count++
+		if isTooBusy(f) {
+			c.Partitions = append(c.Partitions, f.Partition)
+		}
+	}
+	// More partitions do not help with a hot key, and are not needed if spreading the keys is enough.
+	if mean := sum / count; mean > speed && !differ(mean, busiest.rate, wideFactor) {
+		c.Verdict = cluster.TooFewPartitions
+	}
+	return c
+}
+
+// judgeConsumers returns how many consumers would keep up. It returns nil unless more consumers are what the group lacks.
+func judgeConsumers(flows []flow, speed float64, members int) *cluster.Capacity {
+	slices.SortFunc(flows, func(a, b flow) int { return cmp.Compare(b.rate, a.rate) })
+	var all []float64
+	byTopic := map[string][]float64{}
+	for _, f := range flows {
+		all = append(all, f.rate)
+		byTopic[f.Topic] = append(byTopic[f.Topic], f.rate)
+	}
+	if all[0] > speed {
+		return nil
+	}
+	// The number depends most on the busiest partition, whose average may be from before its keys were spread.
+	if differ(flows[0].halves[0], flows[0].halves[1], wideFactor) {
+		return nil
+	}
+	// The range assignor divides each topic on its own, and the other assignors divide all partitions together.
+	limit := max(speed/rateMargin, all[0])
+	needed := max(fewestConsumers(limit, all), fewestConsumers(limit, slices.Collect(maps.Values(byTopic))...))
+	if needed <= members {
+		return nil
+	}
+	return &cluster.Capacity{Verdict: cluster.TooFewConsumers, Needed: needed, ReadRate: speed}
+}
+
+// fewestConsumers returns among how many consumers each list of descending write rates must be divided, so that no
+// consumer gets more than a limit. It returns 0 if no number is enough. Assignors only balance the number of partitions,
+// so one consumer may get the busiest of each list.
+func fewestConsumers(limit float64, lists ...[]float64) int {
+	longest := slices.MaxFunc(lists, func(a, b []float64) int { return cmp.Compare(len(a), len(b)) })
+	for n := 1; n <= len(longest); n++ {
+		var sum float64
+		for _, rates := range lists {
+			for _, rate := range rates[:(len(rates)+n-1)/n] {
+				sum += rate
+			}
+		}
+		if sum <= limit {
+			return n
+		}
+	}
+	return 0
+}
