@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/test/util/simulation"
 )
 
@@ -13,6 +14,7 @@ var (
 	reads   = regexp.MustCompile(`^reads(?: (\d+)/s)?(?: for (\w+) each (\w+)(?: from (\w+))?)?( on weekdays)?$`)
 	commits = regexp.MustCompile(`^commits each (\w+)$`)
 	members = regexp.MustCompile(`^(\d+) members$`)
+	scaled  = regexp.MustCompile(`^(\d+) members read (\d+)/s each$`)
 	behind  = regexp.MustCompile(`^is behind by (\w+)$`)
 
 	produces   = regexp.MustCompile(`^([\d.]+)/s$`)
@@ -100,6 +102,17 @@ func (w *week) setGroup(g *simulation.Group, does string) {
 	case members.MatchString(does):
 		n, _ := strconv.Atoi(members.FindStringSubmatch(does)[1])
 		g.Run(n, 0)
+	case scaled.MatchString(does):
+		match := scaled.FindStringSubmatch(does)
+		n, _ := strconv.Atoi(match[1])
+		speed, _ := strconv.ParseFloat(match[2], 64)
+		g.Scale(n, speed)
+	case does == "gets the suggested consumers":
+		capacity := cluster.JudgedGroup(w.last, g.Name).Capacity
+		if capacity == nil || capacity.Needed == 0 {
+			w.t.Fatalf("evenkeel suggests no number at %s: %+v", inDays(w.now()), capacity)
+		}
+		g.Members = capacity.Needed
 	case commits.MatchString(does):
 		w.scheduleCommits(g, parseDay(w.t, commits.FindStringSubmatch(does)[1]))
 	case reads.MatchString(does):

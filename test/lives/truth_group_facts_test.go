@@ -57,6 +57,7 @@ func (t *truth) noteGroup(g *group) {
 		return
 	}
 	f.note(g.Skipped.Equal(time.Now()), cluster.ClaimRetention, g.Name)
+	t.noteCapacity(g)
 	var age time.Duration
 	for p, offset := range t.nextOffsets(g) {
 		r := cmp.Or(past.readers[p.String()], &reader{offset: offset, end: p.End, usualRate: p.Topic.Rate})
@@ -135,7 +136,7 @@ func (t *truth) noteUnread(g *group, p *partition, r *reader) {
 	hasMember := g.Members > 0 && slices.Contains(g.Topics, p.Topic.Name)
 	isIdle := time.Since(r.committed) >= time.Minute
 	isBlocked := p.OpenFor() > 0 && p.Age(r.offset+markers) <= p.OpenFor()
-	isLimited := g.Speed < simulation.Unlimited || g.Delay > 0 || g.Period > 0
+	isLimited := g.Speed < simulation.Unlimited || g.MemberSpeed > 0 || g.Delay > 0 || g.Period > 0
 	f.note(!hasMember, cluster.ClaimUnreadTopic, g.Name)
 	f.note(isIdle && !hasMember, cluster.ClaimOf(cluster.StatusStopped), g.Name)
 	f.note(isIdle && g.Members > 0, cluster.ClaimOf(cluster.StatusStalled), g.Name)
@@ -144,7 +145,7 @@ func (t *truth) noteUnread(g *group, p *partition, r *reader) {
 	f.note(isBlocked, cluster.ClaimOf(cluster.StatusBlocked), g.Name)
 	f.note(isLimited, cluster.ClaimOf(cluster.SlowerConsumers), g.Name)
 	f.note(p.Topic.Rate > r.usualRate, cluster.ClaimOf(cluster.FasterProducers), g.Name)
-	f.note(hasMember && len(t.Subscribed(g)) == 1, cluster.ClaimOf(cluster.HotPartitions), g.Name)
+	f.note(hasMember && len(t.Subscribed(g)) < 2*g.Members, cluster.ClaimOf(cluster.HotPartitions), g.Name)
 }
 
 // noteTrend notes whether the age of a group's oldest unread message is constant.

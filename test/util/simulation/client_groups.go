@@ -73,7 +73,7 @@ func (c *client) DescribeGroups(ctx context.Context, n kafka.Node, _ string, gro
 	})
 }
 
-// describeGroup returns the state and the members of a group. The first member has all partitions.
+// describeGroup returns the state and the members of a group.
 func (c *Cluster) describeGroup(b *Broker, name string) kafka.DescribedGroup {
 	if c.Denies("group", name) {
 		return kafka.DescribedGroup{Err: sarama.ErrGroupAuthorizationFailed}
@@ -104,9 +104,23 @@ func (c *Cluster) describeGroup(b *Broker, name string) kafka.DescribedGroup {
 		for _, p := range c.Subscribed(g) {
 			d.Assigned[p.Topic.Name] = append(d.Assigned[p.Topic.Name], p.ID)
 		}
-		d.Clients[0].Assigned = d.Assigned
+		c.describeAssignments(g, &d)
 	}
 	return d
+}
+
+func (c *Cluster) describeAssignments(g *Group, d *kafka.DescribedGroup) {
+	if g.MemberSpeed == 0 {
+		d.Clients[0].Assigned = d.Assigned
+		return
+	}
+	for i, partitions := range c.assign(g, g.Members) {
+		assigned := map[string][]int32{}
+		for _, p := range partitions {
+			assigned[p.Topic.Name] = append(assigned[p.Topic.Name], p.ID)
+		}
+		d.Clients[i].Assigned = assigned
+	}
 }
 
 func (c *client) CommittedOffsets(ctx context.Context, n kafka.Node, group string, requested map[string][]int32) ([]cluster.GroupOffsets, error) {

@@ -26,6 +26,9 @@ type Group struct {
 	// Speed is how many messages of each partition the application reads in a second. It commits nothing if that is
 	// 0, and needs no members to commit.
 	Speed float64
+	// MemberSpeed is how many messages each member reads in a second, in all its partitions. If it is 0, only Speed
+	// limits the application, and its first member has all partitions.
+	MemberSpeed float64
 	// Period is the time between the runs of a job. It is 0 if the application reads all the time.
 	Period time.Duration
 	// Delay is how old a message must be before the application reads it.
@@ -65,6 +68,7 @@ func (c *Cluster) AddGroup(name string, topics ...string) *Group {
 func (g *Group) Run(members int, speed float64) {
 	g.Members = members
 	g.Speed = speed
+	g.MemberSpeed = 0
 	g.Period = 0
 	g.Delay = 0
 	g.IsRebalancing = false
@@ -124,7 +128,11 @@ func (c *Cluster) consume(g *Group) {
 		return
 	}
 	most := int64(g.Speed * time.Since(c.advanced).Seconds())
+	shares := c.shares(g)
 	for _, p := range c.Subscribed(g) {
+		if shares != nil {
+			most = shares[p]
+		}
 		isSkipped := g.SkipsLastPartition && int(p.ID) == len(p.Topic.Partitions)-1
 		if isSkipped || !c.HasLeader(p) {
 			continue

@@ -65,6 +65,8 @@ type Partition struct {
 	WasElectionSent bool
 	// HasFailedToLoad is true if the leader could not load the groups in this partition. The next leader can.
 	HasFailedToLoad bool
+	// HotKeyRate is the messages per second that the partition receives on top of the rate of its topic.
+	HotKeyRate float64
 	Log
 
 	// target contains the replicas after the reassignment that started at moved.
@@ -271,7 +273,7 @@ func (c *Cluster) produce(p *Partition) {
 		if p.Topic.created.After(from) {
 			from = p.Topic.created
 		}
-		p.due += p.Topic.Rate * time.Since(from).Seconds()
+		p.due += p.rate() * time.Since(from).Seconds()
 		messages := int64(p.due)
 		p.due -= float64(messages)
 		p.append(messages, p.epoch, from, p.Topic.Skew)
