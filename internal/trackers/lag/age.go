@@ -287,6 +287,10 @@ func (g *group) skipMarkers(p *partition, next int64, a age) age {
 	if !found {
 		return a
 	}
+	// Nothing suggests markers if the group was never seen to commit, and short pauses are usual in a quiet topic.
+	if g.memory.CommitsChanged.IsZero() && pause.last-pause.first < maxOpenTransaction.Milliseconds() {
+		return a
+	}
 	// New messages do not resolve an alert for the records before them, which an open transaction may be blocking.
 	if m := g.memory; m.isLagging() && m.Oldest.UnixMilli() <= pause.first+g.resolution().Milliseconds() {
 		return a

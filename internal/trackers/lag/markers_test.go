@@ -102,6 +102,23 @@ func TestMessagesBeforeAPauseCount(t *testing.T) {
 	}
 }
 
+func TestShortPauseNeedsACommit(t *testing.T) {
+	for firstCommit, skips := range map[int64]bool{99: true, 100: false} {
+		f := newTrackerTest(t)
+		f.more = []cluster.Topic{clustertest.Topic(transactionsTopic)}
+		f.commits = [2]int64{firstCommit, -1}
+		f.end(0, 101)
+		f.answerLookups(f.now)
+		f.poll()
+		f.lookUp = nil
+		f.commits[0] = 100
+		f.pollUntil(5 * time.Minute)
+		f.end(0, 200)
+		g := f.pollUntil(6 * time.Minute)
+		clustertest.Equal(t, "skips the first record", g.IsLagTimePartial && g.LagTime.Duration() < 2*time.Minute, skips)
+	}
+}
+
 func TestNewMessagesKeepBlockedGroupLagging(t *testing.T) {
 	f := newMarkerTest(t, 3, 0)
 	f.topic.Partitions[0].Stable = cluster.OffsetAt(100)
