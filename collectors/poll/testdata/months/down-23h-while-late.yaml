@@ -1,5 +1,5 @@
 # A consumer has stopped and alerts. Then evenkeel is down for 23 hours.
-# Right: The alert fires again when evenkeel is back.
+# Right: The alert continues when evenkeel is back.
 topics: {orders: {rate: 10, retention: 30d}}
 groups: {app: {topics: [orders]}}
 steps:
@@ -8,5 +8,4 @@ steps:
   - {for: 23h, evenkeel: down}
   - {for: 2d}
 alerts:
-  - {alert: KafkaConsumerGroupLagging app, from: 3d20m, to: 3d2h}
-  - {alert: KafkaConsumerGroupLagging app, from: 4d1h10m, to: end}
+  - {alert: KafkaConsumerGroupLagging app, from: 3d20m, to: end}
