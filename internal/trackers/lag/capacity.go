@@ -31,32 +31,36 @@ type throughput struct {
 // ageRange follows the age of the oldest unread message after each commit. If an application delays messages on purpose,
 // that age stays the same while its reads and writes differ.
 type ageRange struct {
-	least   time.Duration
 	most    time.Duration
 	current time.Duration
 	// level is where the age last arrived after changing by more than the tolerance.
-	level     level
+	level level
+	// roseAt is when the level last rose, or zero if it never has.
+	roseAt    time.Time
 	tolerance time.Duration
 }
 
 func (r *ageRange) observe(g *group) {
 	r.current = g.age.least
-	r.least = min(cmp.Or(r.least, r.current), r.current)
 	r.most = max(r.most, r.current)
 	r.tolerance = max(r.current/precision, g.resolution())
 	if (r.current - r.level.Age).Abs() > r.tolerance {
+		if !r.level.At.IsZero() && r.current > r.level.Age {
+			r.roseAt = g.now
+		}
 		r.level = level{Age: r.current, At: g.now}
 	}
 }
 
 // confirms reports whether the age has been changing as the rates of a member suggest.
-func (r *ageRange) confirms(now time.Time, l *load) bool {
+func (r *ageRange) confirms(g *group, l *load) bool {
 	pace := math.Abs(l.written-l.speed) / max(l.written, l.speed)
-	if pace*now.Sub(r.level.At).Seconds() > 3*r.tolerance.Seconds() {
+	if pace*g.now.Sub(r.level.At).Seconds() > 3*r.tolerance.Seconds() {
 		return false
 	}
+	// A rising age also falls now and then, if members commit at different times or partitions take turns.
 	if l.written > l.speed {
-		return r.current-r.least > r.tolerance
+		return r.level.At.Sub(r.roseAt) < 2*g.windowLength()
 	}
 	return r.most-r.current > r.tolerance
 }
@@ -70,6 +74,8 @@ type load struct {
 	committedIn map[string]float64
 	lag         int64
 	isBehind    bool
+	// hasUnseenWork is true if the member may be reading a partition whose commits evenkeel does not see.
+	hasUnseenWork bool
 	// speed is the messages per second that the member reads while it has a backlog, or 0 if that is unknown.
 	speed float64
 
@@ -164,11 +170,16 @@ func measureLoads(g *group, backlogs map[cluster.PartitionName]bool) (loads map[
 		}
 	}
 	// Kafka also counts the partitions without commits when it divides them among the members.
-	for name := range owners {
+	for name, members := range owners {
 		flows = append(flows, flow{PartitionName: name})
+		if l := loads[members[0].MemberID]; l != nil && !isEmptyLog(g.metadata.Topic(name.Topic).Partition(name.Partition)) {
+			l.hasUnseenWork = true
+		}
 	}
 	return loads, flows, true
 }
+
+func isEmptyLog(p *cluster.Partition) bool { return p != nil && p.End.Known() && p.End == p.Start }
 
 func writeRate(from, to point) float64 {
 	return float64(max(to.end-from.end, 0)) / max((to.at-from.at).Seconds(), 1e-3)
@@ -258,10 +269,10 @@ func (t *throughput) judge(g *group, loads []*load, flows []flow) *cluster.Capac
 			slowest = min(cmp.Or(slowest, l.speed), l.speed)
 		}
 	}
-	isOverloaded := func(l *load) bool { return l.speed > 0 && l.written > l.speed && t.ages.confirms(g.now, l) }
+	isOverloaded := func(l *load) bool { return l.speed > 0 && l.written > l.speed && t.ages.confirms(g, l) }
 	switch {
 	case !slices.ContainsFunc(loads, isOverloaded):
-		return t.judgeRecovery(g.now, loads, slowest)
+		return t.judgeRecovery(g, loads, slowest)
 	case differ(slowest, fastest, wideFactor), isBurst(flows):
 		return nil
 	}
@@ -283,16 +294,16 @@ func isBurst(flows []flow) bool {
 
 // judgeRecovery returns nil unless all members that are behind are catching up. The group can be slow all the same,
 // because the lag grows in the partitions that are waiting for their turn.
-func (t *throughput) judgeRecovery(now time.Time, loads []*load, speed float64) *cluster.Capacity {
+func (t *throughput) judgeRecovery(g *group, loads []*load, speed float64) *cluster.Capacity {
 	c := &cluster.Capacity{Verdict: cluster.EnoughConsumers, ReadRate: speed}
 	for _, l := range loads {
 		if !l.isBehind {
 			continue
 		}
-		if l.speed <= rateMargin*l.written || !t.ages.confirms(now, l) {
+		if l.speed <= rateMargin*l.written || !t.ages.confirms(g, l) {
 			return nil
 		}
-		if at := arrival(now, float64(l.lag), l.speed-l.written); at.After(c.CatchUp) {
+		if at := arrival(g.now, float64(l.lag), l.speed-l.written); at.After(c.CatchUp) {
 			c.CatchUp = at
 		}
 	}
@@ -310,7 +321,7 @@ func judgeBusiestPartition(flows []flow, speed float64) *cluster.Capacity {
 		return nil
 	}
 	// The messages of other topics may be what takes the member's time.
-	if busiest.owner.committed > rateMargin*busiest.owner.committedIn[busiest.Topic] {
+	if l := busiest.owner; l.hasUnseenWork || l.committed > rateMargin*l.committedIn[busiest.Topic] {
 		return nil
 	}
 	c := &cluster.Capacity{Verdict: cluster.HotPartition, ReadRate: speed, Topic: busiest.Topic, WriteRate: busiest.rate}

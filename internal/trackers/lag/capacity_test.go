@@ -29,6 +29,8 @@ type capacityTest struct {
 	pastEnds   [][]int64
 	maxLag     time.Duration
 	protocol   string
+	// change alters the group and the topics of each poll, unless it is nil.
+	change     func(*cluster.Group, *[]cluster.Topic)
 	generation int
 
 	starts, ends, positions, commits []int64
@@ -96,6 +98,9 @@ func (c *capacityTest) poll() cluster.Group {
 		}
 		assigned := g.Clients[p%len(c.speeds)].Assigned
 		assigned[name] = append(assigned[name], partition.ID)
+	}
+	if c.change != nil {
+		c.change(&g, &topics)
 	}
 	s := clustertest.NewSnapshot(c.elapsed, clustertest.Metadata(topics...))
 	s.Outcomes[cluster.SourceOffsets] = cluster.Outcome{Started: s.Finished, Finished: s.Finished}
@@ -221,6 +226,43 @@ func TestNumberWaitsForSpreadKeys(t *testing.T) {
 	f.run(time.Hour)
 	f.writes = times(6, 10)
 	f.expect("spread", 10*time.Minute, "hot_partition[0]", "none", "3")
+}
+
+func TestBurstDuringRecoveryNeedsNoPartitions(t *testing.T) {
+	f := newCapacityTest(t, times(2, 10), times(2, 5))
+	f.run(2 * time.Hour)
+	f.speeds = times(2, 25)
+	f.run(10 * time.Minute)
+	f.writes = times(2, 40)
+	f.expect("the age is falling", 15*time.Minute, "enough_consumers", "none")
+	f.expect("the age rises again", time.Hour, "none", "too_few_partitions[0 1]")
+}
+
+func TestUnseenWorkIsNoLackOfPartitions(t *testing.T) {
+	for name, c := range map[string]struct {
+		end  cluster.Offset
+		want string
+	}{
+		"unknown log":       {cluster.UnknownOffset, "none"},
+		"log with messages": {cluster.OffsetAt(5), "none"},
+		"empty log":         {cluster.OffsetAt(0), "too_few_partitions[0]"},
+	} {
+		f := newCapacityTest(t, times(1, 40), times(1, 25))
+		f.change = func(g *cluster.Group, topics *[]cluster.Topic) {
+			g.Clients[0].Assigned["u"] = []int32{0}
+			if !c.end.Known() {
+				return
+			}
+			p := clustertest.Part(0, []int32{0}, 0, []int32{0})
+			p.Start = cluster.OffsetAt(0)
+			p.End = c.end
+			other := clustertest.Topic("u")
+			other.Partitions = append(other.Partitions, p)
+			*topics = append(*topics, other)
+		}
+		f.run(time.Hour)
+		f.expect(name, 10*time.Minute, c.want)
+	}
 }
 
 func TestCatchUpOfMemberWithSeveralPartitions(t *testing.T) {
