@@ -59,7 +59,8 @@ func slowAdvice(g *cluster.Group) advice.Advice {
 		return spreadKeys
 	case verdict == cluster.TooFewPartitions:
 		return advice.Join(
-			advice.Do("add partitions", "Speed up processing, or add partitions to topic %s and run a consumer for each partition. "+
+			advice.Do("add partitions", "Speed up processing, especially if the consumers used to keep up with this traffic. "+
+				"Otherwise, if the traffic will last, add partitions to topic %s and run a consumer for each partition. "+
 				"Adding consumers alone will not help, because only one consumer can read a partition.", g.Capacity.Topic),
 			advice.Warn("key order", "Adding partitions cannot be undone. It moves keys to other partitions, which affects message ordering."),
 		)
@@ -84,7 +85,7 @@ func DescribeCapacity(c *cluster.Capacity) (text, steady string) {
 		has := fmt.Sprintf(" consumers would keep up; it has %d", c.Members)
 		return fmt.Sprintf("about %d", c.Needed) + has, "more" + has
 	case cluster.TooFewPartitions:
-		subject = "the partitions of topic " + c.Topic + " are each receiving "
+		subject = "topic " + c.Topic + " has too few partitions, and the busiest is receiving "
 	default:
 		var names cluster.Names
 		for _, id := range c.Partitions {
@@ -96,7 +97,7 @@ func DescribeCapacity(c *cluster.Capacity) (text, steady string) {
 		}
 	}
 	written := humanize.MessageRate(c.WriteRate)
-	if len(c.Partitions) > 1 {
+	if c.Verdict == cluster.HotPartition && len(c.Partitions) > 1 {
 		written = "up to " + written
 	}
 	text = noNumber + subject + written + ", and a consumer reads " + humanize.MessageRate(c.ReadRate)

@@ -51,6 +51,12 @@ func TestCapacityFiguresStayOutOfLabels(t *testing.T) {
 	clustertest.WantText(t, c.steadyReason+c.advice.Steps.Text(), "t-3", "!50", "!25")
 }
 
+func TestRateOfBusiestPartitionIsNotThatOfEach(t *testing.T) {
+	text, steady := DescribeCapacity(&cluster.Capacity{Verdict: cluster.TooFewPartitions, Topic: "t", Partitions: []int32{0}, WriteRate: 35, ReadRate: 25})
+	clustertest.WantText(t, text, "the busiest is receiving 35")
+	clustertest.WantText(t, text+steady, "!each")
+}
+
 func TestCauseSaysWhenGroupCatchesUp(t *testing.T) {
 	s := &cluster.Snapshot{Finished: clustertest.T0}
 	g := slowGroup(&cluster.Capacity{Verdict: cluster.EnoughConsumers, CatchUp: s.Finished.Add(12 * time.Minute)})
