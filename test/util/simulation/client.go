@@ -334,7 +334,13 @@ const signalDelay = 3 * time.Millisecond
 func (c *client) signal(trigger cluster.Trigger) {
 	if !c.signaled.Equal(time.Now()) {
 		c.signaled = time.Now()
-		time.AfterFunc(signalDelay, func() { c.notify(trigger) })
+		// The fake clock can keep a timer after it has fired, which must not keep a closed reader in memory.
+		pointer := weak.Make(c)
+		time.AfterFunc(signalDelay, func() {
+			if live := pointer.Value(); live != nil {
+				live.notify(trigger)
+			}
+		})
 	}
 }
 
