@@ -343,6 +343,9 @@ func judgeBusiestPartition(flows []flow, speed float64) *cluster.Capacity {
 	return c
 }
 
+// maxAssignmentFactor is by how much the worst assignment may multiply the consumers that the traffic needs.
+const maxAssignmentFactor = 2
+
 // judgeConsumers returns how many consumers would keep up. It returns nil unless more consumers are what the group lacks.
 func judgeConsumers(flows []flow, speed float64, members int) *cluster.Capacity {
 	slices.SortFunc(flows, func(a, b flow) int { return cmp.Compare(b.rate, a.rate) })
@@ -363,6 +366,14 @@ func judgeConsumers(flows []flow, speed float64, members int) *cluster.Capacity 
 	limit := max(speed/rateMargin, all[0])
 	needed := max(fewestConsumers(limit, all), fewestConsumers(limit, slices.Collect(maps.Values(byTopic))...))
 	if needed <= members {
+		return nil
+	}
+	// If a few partitions get most messages, the number says more about their assignment than about the consumers.
+	total := 0.0
+	for _, rate := range all {
+		total += rate
+	}
+	if float64(needed) > maxAssignmentFactor*math.Ceil(total/limit) {
 		return nil
 	}
 	return &cluster.Capacity{Verdict: cluster.TooFewConsumers, Needed: needed, ReadRate: speed}

@@ -423,3 +423,9 @@ func TestRecoveryWithTurns(t *testing.T) {
 	f.run(10 * time.Minute)
 	f.expect("hardly faster than the producers", 10*time.Minute, "none")
 }
+
+func TestIdlePartitionsInflateNoNumber(t *testing.T) {
+	busy := slices.Repeat([]flow{{rate: 10}}, 4)
+	clustertest.Equal(t, "2 idle partitions", summarize(judgeConsumers(append(make([]flow, 2), busy...), 25, 1)), "3")
+	clustertest.Equal(t, "96 idle partitions", summarize(judgeConsumers(append(make([]flow, 96), busy...), 25, 1)), "none")
+}
