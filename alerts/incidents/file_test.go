@@ -1,0 +1,170 @@
+package incidents
+
+import (
+	"fmt"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/alerts/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/test/util/clustertest"
+)
+
+func TestEventsAreRelated(t *testing.T) {
+	s := newScene(t)
+	s.AddEvent(s.now(), "long before", nil)
+	s.polls(20 * time.Minute)
+	s.AddEvent(s.now(), "announced", nil)
+	s.polls(time.Minute)
+	p := s.down(1, alert.BrokerDown)
+	s.polls(2*time.Hour, p)
+	s.AddEvent(s.now(), "of another broker", []int32{2})
+	s.AddEvent(s.now(), "of its broker", []int32{1})
+	s.AddEvent(s.now(), "of its broker", []int32{1})
+	var got []string
+	for _, e := range s.newest().Timeline {
+		if e.Kind == EntryEvent {
+			got = append(got, e.Text)
+		}
+	}
+	clustertest.Equal(t, "events", strings.Join(got, ", "), "announced, of its broker")
+}
+
+// fill adds incidents without alerts until the archive is full.
+func (s *scene) fill() {
+	for s.archive.droppedUntil.IsZero() {
+		p := s.down(1, alert.BrokerDown)
+		for i := range 20 {
+			p.Effects = append(p.Effects, cluster.Effect{Text: strings.Repeat(fmt.Sprint(i), 150)})
+		}
+		s.polls(time.Minute, p)
+		s.polls(time.Minute)
+		s.at += maxPause
+		s.polls(time.Minute)
+	}
+}
+
+func TestPageIsDroppedLast(t *testing.T) {
+	s := newScene(t)
+	s.polls(5*time.Minute, s.down(7, alert.Offline))
+	s.polls(time.Hour)
+	stall := s.lagging(5000)
+	s.polls(time.Minute, stall...)
+	s.at += 5 * time.Minute
+	s.polls(time.Minute, stall...)
+	clustertest.Equal(t, "size with 5,000 alerts is below 5 MB", len(s.encoded()) < 5<<20, true)
+	s.restart(0)
+	s.polls(time.Hour)
+	crowd := "5,000 consumer groups stopped or fell behind together, at least 6 min: KafkaConsumerGroupLagging fired (5,000 alerts)"
+	s.want(Filter{Group: stall[4999].Key.Subject}, crowd)
+	clustertest.Equal(t, "lines in the log", len(s.sent), 2*5001)
+
+	// Further stalls like this one take more room than there is.
+	again := s.newest()
+	for i := range 40 {
+		again.ID = fmt.Sprint(again.Start.Format("20060102-150405-"), i+2)
+		s.archive.add(again)
+	}
+	s.fill()
+	s.restart(0)
+	s.want(Filter{Broker: new(int32(7))}, "Broker 7 is down, 5 min: KafkaOfflinePartitions fired")
+	clustertest.Equal(t, "stalls", len(s.List(Filter{Search: "LAGGING"}).Incidents), 41)
+	clustertest.Equal(t, "size is below 5 MB", len(s.encoded()) < 5<<20, true)
+	clustertest.Equal(t, "notes", len(s.List(Filter{}).Notes), 1)
+}
+
+func TestRetention(t *testing.T) {
+	s := newScene(t)
+	s.polls(5*time.Minute, s.down(1, alert.Offline))
+	s.polls(29 * day)
+	clustertest.Equal(t, "after 29 days", len(s.List(Filter{}).Incidents), 1)
+	s.polls(2 * day)
+	s.want(Filter{})
+}
+
+func TestOnlyChangesAreSaved(t *testing.T) {
+	s := newScene(t)
+	p := s.down(1, alert.BrokerDown)
+	s.polls(time.Hour, p)
+	s.encoded()
+	s.polls(day, p)
+	clustertest.Equal(t, "with a standing fault", s.HasChanges(), false)
+	s.polls(time.Minute)
+	clustertest.Equal(t, "after its end", s.NeedsSaving(s.now()), true)
+	s.polls(time.Hour)
+	s.encoded()
+	s.polls(day)
+	clustertest.Equal(t, "in a quiet cluster", s.HasChanges(), false)
+}
+
+// FuzzDecode checks that a record which has been accepted can be read and continued.
+func FuzzDecode(f *testing.F) {
+	s := newScene(f)
+	s.polls(3*time.Minute, s.down(1, alert.Offline))
+	s.polls(time.Hour)
+	s.polls(3*time.Minute, s.down(2, alert.Offline))
+	valid := s.encoded()
+	f.Add(valid)
+	f.Add(valid[:len(valid)-20])
+	f.Add([]byte(`{"version":1,"live":[null],"members":[{"incident":"x"}]}`))
+	f.Add([]byte(`{"version":1,"live":[{"id":"x","problems":[{}]}]}`))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		record, err := Decode(data, time.Time{})
+		if err != nil {
+			return
+		}
+		s := &scene{TB: t, Record: record, at: day}
+		s.polls(3*time.Minute, s.down(2, alert.Offline))
+		s.polls(time.Hour)
+		for _, in := range s.List(Filter{}).Incidents {
+			if s.Find(in.ID) == nil {
+				t.Errorf("incident %q is listed, but not found", in.ID)
+			}
+		}
+	})
+}
+
+// BenchmarkObserve includes the garbage collection that follows each poll.
+func BenchmarkObserve(b *testing.B) {
+	for _, size := range []string{"none", "empty", "full"} {
+		b.Run(size, func(b *testing.B) {
+			s := newScene(b)
+			if size == "full" {
+				s.fill()
+			}
+			for i := range 200 {
+				s.groups = append(s.groups, cluster.Group{Name: fmt.Sprint(i), Verdict: cluster.GroupVerdict{Status: cluster.StatusOK}})
+			}
+			snapshot := s.snapshot(nil)
+			for b.Loop() {
+				if size != "none" {
+					s.Observe(snapshot, true)
+				}
+				runtime.GC()
+			}
+		})
+	}
+}
+
+func TestAbandon(t *testing.T) {
+	s := newScene(t)
+	s.polls(5*time.Minute, s.down(1, alert.Offline))
+	s.Abandon(s.now(), "why")
+	s.polls(time.Minute)
+	s.restart(0)
+	s.want(Filter{}, "Broker 1 is down, at least 4 min: KafkaOfflinePartitions fired")
+	clustertest.Equal(t, "notes", fmt.Sprint(s.List(Filter{}).Notes), "[why]")
+}
+
+func TestFrozenProcessIsAGap(t *testing.T) {
+	s := newScene(t)
+	s.Configure(Settings{MaxPollAge: 3 * time.Minute, Severities: map[string]string{alert.Offline.Name: "page"}})
+	s.polls(5*time.Minute, s.down(1, alert.Offline))
+	s.at += 8 * time.Hour
+	s.polls(time.Minute)
+	s.want(Filter{}, "Broker 1 is down, at least 4 min: KafkaOfflinePartitions fired")
+	clustertest.Equal(t, "downtimes", len(s.List(Filter{}).Downtimes), 1)
+	clustertest.Equal(t, "severity", s.newest().Alerts[0].Severity, "page")
+}
