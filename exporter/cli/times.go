@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -17,6 +18,8 @@ var (
 	errNoTime      = errors.New("is not a time")
 	errFutureTime  = errors.New("is in the future")
 	errSkippedTime = errors.New("does not exist in the local time zone, because the clocks were set forward")
+	errForeignZone = errors.New("is not the local time zone: write UTC or an offset such as +01:00")
+	errMonths      = errors.New("could mean months or minutes: write it like 30d or 1m")
 )
 
 // typedTime is a time that a person has typed.
@@ -28,15 +31,19 @@ type typedTime struct {
 
 var (
 	// timePattern matches an optional day, a time of day and an optional zone, in lower case.
-	timePattern = regexp.MustCompile(`^(?:(today|yesterday|\d{4}-\d\d-\d\d)(?:t| at | ))?([\d:.]+ ?(?:am|pm)?) ?(z|utc|gmt)? ?([+-][\d:]+)?$`)
+	timePattern = regexp.MustCompile(`^(?:(today|yesterday|\d{4}-\d\d-\d\d)(?:t| at | ))?([\d:.,]+ ?(?:am|pm)?) ?(z|[a-z]{3,5})? ?([+-][\d:]+)?$`)
+	// decorationPattern matches what surrounds a printed time: the brackets in Kafka's logs, the day of the week on the
+	// page, and the same time in UTC in the output of history.
+	decorationPattern = regexp.MustCompile(`^\[|\]$| \([\d :-]+ utc\)$|^(?:mon|tue|wed|thu|fri|sat|sun) (\d{4}-)`)
+	monthsPattern     = regexp.MustCompile(`^[\d.]+M$`)
 	// dayPattern matches a day without a time.
-	dayPattern    = regexp.MustCompile(`^(today|yesterday|\d{4}-\d\d-\d\d)( utc)?$`)
+	dayPattern    = regexp.MustCompile(`^(today|yesterday|\d{4}-\d\d-\d\d)( [a-z]{3,5})?$`)
 	offsetPattern = regexp.MustCompile(`^([+-])(0?\d|1[0-4])(?::?([0-5]\d))?$`)
 	clockLayouts  = []string{"15:04", "15:04:05", "3pm", "3:04pm", "3:04:05pm"}
 )
 
 func normalizeTime(text string) string {
-	return strings.ToLower(strings.Join(strings.Fields(text), " "))
+	return decorationPattern.ReplaceAllString(strings.ToLower(strings.Join(strings.Fields(text), " ")), "$1")
 }
 
 // parseAt parses a time in the past. Without a day, it is the most recent such time, and without a zone, it is in that of
@@ -57,6 +64,9 @@ func parseSince(text string, now time.Time) (typedTime, error) {
 	if text == "" {
 		return typedTime{}, nil
 	}
+	if monthsPattern.MatchString(strings.TrimSpace(text)) {
+		return typedTime{}, fmt.Errorf("%q %w", text, errMonths)
+	}
 	normalized := normalizeTime(text)
 	// A number without a unit would mean seconds, which nobody intends here.
 	hasUnit := strings.Trim(normalized, "0123456789") != ""
@@ -76,9 +86,12 @@ func parseTime(text string, now time.Time) (typedTime, error) {
 		return typedTime{}, errNoTime
 	}
 	clock, isClock := parseClock(match[2])
-	zone, isZone := parseZone(match[3], match[4], now.Location())
-	if !isClock || !isZone {
+	if !isClock {
 		return typedTime{}, errNoTime
+	}
+	zone, err := parseZone(match[3], match[4], now)
+	if err != nil {
+		return typedTime{}, err
 	}
 	day, isDay := parseDay(match[1], now.In(zone))
 	if !isDay {
@@ -106,22 +119,36 @@ func parseClock(text string) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// parseZone takes a name for UTC and an offset, both of which may be empty.
-func parseZone(name, offset string, local *time.Location) (*time.Location, bool) {
-	if name == "" && offset == "" {
-		return local, true
-	}
-	if offset == "" {
-		return time.UTC, true
+// parseZone takes the name of a zone and an offset from UTC, both of which may be empty.
+func parseZone(name, offset string, now time.Time) (*time.Location, error) {
+	isUTC := slices.Contains([]string{"", "z", "utc", "gmt"}, name)
+	switch {
+	case name == "" && offset == "":
+		return now.Location(), nil
+	case isUTC && offset == "":
+		return time.UTC, nil
+	case offset == "":
+		return localZone(name, now)
 	}
 	match := offsetPattern.FindStringSubmatch(offset)
-	if match == nil {
-		return nil, false
+	if match == nil || !isUTC {
+		return nil, errNoTime
 	}
 	// The pattern only matches numbers, and missing minutes are 0.
 	hours, _ := strconv.Atoi(match[1] + match[2])
 	minutes, _ := strconv.Atoi(match[1] + match[3])
-	return time.FixedZone("", hours*3600+minutes*60), true
+	return time.FixedZone("", hours*3600+minutes*60), nil
+}
+
+// localZone returns the local summer or winter time by its abbreviation. Those of other zones are ambiguous: CST is used in
+// Chicago and in Shanghai.
+func localZone(abbreviation string, now time.Time) (*time.Location, error) {
+	for months := range 12 {
+		if name, offset := now.AddDate(0, -months, 0).Zone(); strings.EqualFold(name, abbreviation) {
+			return time.FixedZone(name, offset), nil
+		}
+	}
+	return nil, fmt.Errorf("%s %w", strings.ToUpper(abbreviation), errForeignZone)
 }
 
 // parseDay returns a time whose date is the day. The empty text is today.
