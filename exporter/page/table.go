@@ -35,12 +35,19 @@ type tableState struct {
 // that ?q= searches; show reports whether a row is shown with any ?show=. Rows must be sorted already; this
 // is the order without ?sort=.
 func selectRows[T any](r *http.Request, rows []T, text func(*T) string, show func(*T) bool, columns ...column[T]) ([]T, *tableState) {
+	query := strings.ToLower(strings.TrimSpace(r.URL.Query().Get("q")))
+	matches := func(row *T) bool { return query == "" || strings.Contains(strings.ToLower(text(row)), query) }
+	return selectMatches(r, rows, matches, show, columns...)
+}
+
+// selectMatches is like selectRows for a table with its own kind of search.
+func selectMatches[T any](r *http.Request, rows []T, matches, show func(*T) bool, columns ...column[T]) ([]T, *tableState) {
 	address := r.URL.Query()
 	t := &tableState{Query: address.Get("q"), Show: address.Get("show"), Sort: address.Get("sort"), address: address}
 	var found []T
-	query := strings.ToLower(strings.TrimSpace(t.Query))
 	for i := range rows {
-		if (query == "" || strings.Contains(strings.ToLower(text(&rows[i])), query)) && (t.Show == "" || show(&rows[i])) {
+		isShown := t.Show == "" || show(&rows[i])
+		if isShown && matches(&rows[i]) {
 			found = append(found, rows[i])
 		}
 	}
@@ -71,11 +78,9 @@ func selectRows[T any](r *http.Request, rows []T, text func(*T) string, show fun
 
 // with returns the address with another value for a key. Any other key than "page" leads to the first page.
 func (t *tableState) with(key, value string) string {
-	address := url.Values{}
-	for _, k := range []string{"q", "show", "sort"} {
-		if v := t.address.Get(k); v != "" {
-			address.Set(k, v)
-		}
+	address := t.Kept()
+	if t.Query != "" {
+		address.Set("q", t.Query)
 	}
 	address.Set(key, value)
 	if value == "" {
@@ -84,8 +89,16 @@ func (t *tableState) with(key, value string) string {
 	return "?" + address.Encode()
 }
 
-// Owner returns the selected owner, for the search form.
-func (t *tableState) Owner() string { return t.address.Get("owner") }
+// Kept returns the parts of the address that a new search keeps.
+func (t *tableState) Kept() url.Values {
+	kept := url.Values{}
+	for _, key := range []string{"owner", "broker", "topic", "group", "show", "sort"} {
+		if value := t.address.Get(key); value != "" {
+			kept.Set(key, value)
+		}
+	}
+	return kept
+}
 
 // Filter is a link that filters a table.
 type Filter struct {

@@ -55,6 +55,8 @@ func TestTableAddresses(t *testing.T) {
 	for _, tt := range []struct{ got, want string }{
 		{first.Next, "?page=2&q=a%26b&sort=lag"},
 		{first.Previous, ""},
+		{get("/?broker=7&owner=a&q=a").Next, "?broker=7&owner=a&page=2&q=a"},
+		{get("/?group=g&topic=t&q=a&before=x&page=2").Kept().Encode(), "group=g&topic=t"},
 		{first.Column("lag", "Lag", "").Address, "?q=a%26b&sort=-lag"},
 		{first.Column("lag", "Lag", "").Order, "descending"},
 		{first.Column("name", "Name", "").Address, "?q=a%26b&sort=name"},

@@ -1,0 +1,41 @@
+package incidents
+
+import (
+	"testing"
+	"time"
+)
+
+func TestSearchMatchesWholeWords(t *testing.T) {
+	start := time.Date(2027, 1, 7, 2, 3, 7, 0, time.UTC)
+	in := &Incident{
+		Summary: Summary{
+			ID:       "20270107-020307",
+			Title:    "Broker 2 (10.0.0.8:9092) is down",
+			Severity: "critical",
+			Start:    start.In(time.FixedZone("CET", 3600)),
+			Brokers:  []int32{2, 15},
+			Groups:   Names{Names: []string{"Zählung", "billing-eu"}},
+			Owners:   []string{"payments"},
+			Peaks:    Peaks{UnderMinISRPartitions: 7, LagMessages: 4321},
+			Alerts:   []Alert{{Name: "KafkaUnderMinISR"}},
+		},
+		Problems: []*Problem{{Reason: "it refuses connections", Effects: []string{"offline: orders-31"}, Start: start.Add(time.Hour)}},
+		Timeline: []Entry{{Text: "Broker 7 has joined"}},
+	}
+	found := []string{
+		"", "broker 2", "BROKER  15, down", "brokers 2, 15", in.Title, in.ID, "10.0.0.8", "7 partitions", "4,321", "rejecting",
+		"Thu 2027-01-07 02:03:07", "2027-01-07 02:03 UTC", "03:03", "orders-31", "orders", "KafkaUnderMinISR", "underminisr",
+		"group billing", "ZÄHLUNG", "payments", "critical ongoing", "refuses",
+	}
+	missed := []string{
+		"broker 7", "broker 7 down", "broker 1", "broker 21", "8", "10", "4", "321", "31", "03:07", "2027-01-08", "orders-3",
+		"order", "illing", "hlung", "topic billing", "planned", "down absent",
+	}
+	for want, searches := range map[bool][]string{true: found, false: missed} {
+		for _, search := range searches {
+			if got := (&Filter{Search: search}).matchesSearch(in); got != want {
+				t.Errorf("%q: got %t, want %t", search, got, want)
+			}
+		}
+	}
+}
