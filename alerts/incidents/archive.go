@@ -13,9 +13,13 @@ import (
 const (
 	// maxArchiveBytes leaves a megabyte of the record's five for the live incidents.
 	maxArchiveBytes = 4 << 20
-	// An incident above largeBytes loses most of its names and alerts before one that has alerted is dropped.
+	// An incident above largeBytes loses most of its names, alerts and problems before one that has alerted is dropped.
 	largeBytes = 32 << 10
 	keptNames  = 20
+	// The incidents of the last recentPeriod are dropped last, as far as they fit into maxRecentBytes. So a flood of minor
+	// incidents cannot push out all earlier outages.
+	recentPeriod   = 3 * 24 * time.Hour
+	maxRecentBytes = maxArchiveBytes / 2
 )
 
 // archived is an incident in its encoded form. The garbage collector runs after each poll, and would otherwise have to
@@ -68,7 +72,13 @@ type archive struct {
 func encode(in *Incident) archived {
 	// Only a time beyond the year 9999 cannot be encoded, and decode skips the empty result.
 	data, _ := json.Marshal(in)
-	return archived{id: in.ID, start: in.Start.Unix(), end: in.End.Unix(), worth: worthOf(in), data: data}
+	return newArchived(in, data)
+}
+
+func newArchived(in *Incident, data []byte) archived {
+	// The end is before the start if the clock was set back in between.
+	end := max(in.Start.Unix(), in.End.Unix())
+	return archived{id: in.ID, start: in.Start.Unix(), end: end, worth: worthOf(in), data: data}
 }
 
 // decode returns nil if the data is invalid.
@@ -103,13 +113,22 @@ func (a *archive) insert(encoded archived) {
 	a.size += len(encoded.data)
 	a.firstEnd = min(cmp.Or(a.firstEnd, encoded.end), encoded.end)
 	for a.size > maxArchiveBytes {
-		a.makeRoom()
+		a.makeRoom(time.Unix(encoded.end, 0))
 	}
 }
 
-// makeRoom drops the oldest incident of the least worth. If that has alerted, it first shortens a large one instead.
-func (a *archive) makeRoom() {
-	least := slices.MinFunc(a.all, func(x, y archived) int { return cmp.Compare(x.worth, y.worth) })
+// makeRoom drops the oldest incident of the least worth that is not recent. If that has alerted, it first shortens a large
+// one instead.
+func (a *archive) makeRoom(now time.Time) {
+	var least archived
+	recentBytes := 0
+	for _, in := range slices.Backward(a.all) {
+		if now.Sub(time.Unix(in.end, 0)).Abs() <= recentPeriod && recentBytes+len(in.data) <= maxRecentBytes {
+			recentBytes += len(in.data)
+		} else if least.data == nil || in.worth <= least.worth {
+			least = in
+		}
+	}
 	if least.worth != hadNoAlert && a.shortenOne() {
 		return
 	}
@@ -133,6 +152,10 @@ func (a *archive) shortenOne() bool {
 		if more := len(in.Alerts) - keptNames; more > 0 && in.Scope != ScopeCluster {
 			in.Alerts = in.Alerts[:keptNames]
 			in.MoreAlerts += more
+		}
+		if more := len(in.Problems) - keptNames; more > 0 {
+			in.Problems = in.Problems[:keptNames]
+			in.MoreProblems += more
 		}
 		a.size -= len(large.data)
 		*large = encode(in)

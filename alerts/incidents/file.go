@@ -2,6 +2,7 @@ package incidents
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,9 +10,11 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/util/humanize"
 )
 
-// MaxFileBytes is the size above which a file cannot be a record.
+// MaxFileBytes is the size that a record never exceeds.
 const MaxFileBytes = 16 << 20
 
 // formatVersion rises when older releases would misread the file, not when a field is added.
@@ -99,67 +102,90 @@ func (r *Record) encodeHead() ([]byte, error) {
 }
 
 // Decode reads a record. The time is that of the last poll that it has observed, which may be later than the file, or
-// zero.
+// zero. If the file is damaged, Decode returns what it can read, and an error that says what is lost. The record is only
+// nil for a file in a later format.
 func Decode(data []byte, lastPoll time.Time) (*Record, error) {
 	first, rest, _ := bytes.Cut(data, []byte("\n"))
 	var h head
-	if err := json.Unmarshal(first, &h); err != nil {
-		return nil, fmt.Errorf("line 1: %w", err)
-	}
-	if h.Version != formatVersion {
+	err := json.Unmarshal(first, &h)
+	if h.Version > formatVersion {
 		return nil, fmt.Errorf("it has version %d of the format, and this release reads version %d", h.Version, formatVersion)
 	}
-	r := &Record{header: h.header, members: map[findingKey]*member{}, firing: map[alertKey]*firing{}}
+	r := &Record{members: map[findingKey]*member{}, firing: map[alertKey]*firing{}}
+	if err != nil || h.Version != formatVersion {
+		// The first line may be missing altogether.
+		r.restoreArchive(data)
+		r.guessHeader(lastPoll)
+		return r, errors.New("its first line is damaged, which had the downtimes and the incidents that were open or had just ended")
+	}
+	r.header = h.header
 	if lastPoll.After(r.LastPoll) {
 		r.LastPoll = lastPoll
 	}
 	r.archive.droppedUntil = h.DroppedUntil
-	n := 0
-	for line := range bytes.Lines(rest) {
-		n++
+	restored, skipped := r.restoreArchive(rest)
+	isLiveWhole := r.restoreLive(&h)
+	if lost := max(skipped, h.Archived-restored); lost > 0 {
+		return r, fmt.Errorf("it has %s", humanize.Plural(lost, "damaged or missing line", "damaged or missing lines"))
+	}
+	if !isLiveWhole {
+		return r, errors.New("some of the open incidents in its first line are damaged")
+	}
+	return r, nil
+}
+
+// restoreArchive adds the lines that are incidents to the archive, and skips the others.
+func (r *Record) restoreArchive(lines []byte) (restored, skipped int) {
+	for line := range bytes.Lines(lines) {
 		// A copy lets the garbage collector free each incident by itself.
 		a := archived{data: bytes.Clone(bytes.TrimSpace(line))}
 		in := a.decode()
 		if in == nil || !r.isValid(in) || in.End.IsZero() {
-			return nil, fmt.Errorf("line %d is not an incident", n+1)
+			skipped++
+			continue
 		}
-		r.archive.insert(archived{id: in.ID, start: in.Start.Unix(), end: in.End.Unix(), worth: worthOf(in), data: a.data})
+		r.archive.insert(newArchived(in, a.data))
+		restored++
 	}
-	if n != h.Archived {
-		return nil, fmt.Errorf("it has %d of %d incidents", n, h.Archived)
+	return restored, skipped
+}
+
+// guessHeader sets the period that a record without its first line is known to cover.
+func (r *Record) guessHeader(lastPoll time.Time) {
+	r.LastPoll = lastPoll
+	if all := r.archive.all; len(all) > 0 {
+		r.Since = time.Unix(all[0].start, 0).UTC()
+		r.LastPoll = cmp.Or(lastPoll, time.Unix(all[len(all)-1].end, 0).UTC())
 	}
-	if !r.restoreLive(&h) {
-		return nil, errors.New("line 1 is inconsistent")
-	}
-	return r, nil
 }
 
 func (r *Record) isValid(in *Incident) bool {
 	return in.ID != "" && !r.hasID(in.ID) && len(in.Problems) > 0 && !slices.Contains(in.Problems, nil)
 }
 
+// restoreLive skips what is inconsistent, and reports whether it has restored everything.
 func (r *Record) restoreLive(h *head) bool {
 	byID := map[string]*live{}
 	for _, in := range h.Live {
 		if in == nil || !r.isValid(&in.Incident) || len(in.Timeline) > maxEntries {
-			return false
+			continue
 		}
 		byID[in.ID] = in
 		r.live = append(r.live, in)
 	}
 	for _, m := range h.Members {
 		if m == nil || byID[m.Incident] == nil {
-			return false
+			continue
 		}
 		m.in = byID[m.Incident]
 		r.members[m.Key] = m
 	}
 	for _, f := range h.Firing {
 		if f == nil || byID[f.Incident] == nil {
-			return false
+			continue
 		}
 		f.in = byID[f.Incident]
 		r.firing[f.key()] = f
 	}
-	return true
+	return len(r.live) == len(h.Live) && len(r.members) == len(h.Members) && len(r.firing) == len(h.Firing)
 }

@@ -1,8 +1,10 @@
 package incidents
 
 import (
+	"bytes"
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -111,8 +113,8 @@ func FuzzDecode(f *testing.F) {
 	f.Add([]byte(`{"version":1,"live":[null],"members":[{"incident":"x"}]}`))
 	f.Add([]byte(`{"version":1,"live":[{"id":"x","problems":[{}]}]}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		record, err := Decode(data, time.Time{})
-		if err != nil {
+		record, _ := Decode(data, time.Time{})
+		if record == nil {
 			return
 		}
 		s := &scene{TB: t, Record: record, at: day}
@@ -167,4 +169,125 @@ func TestFrozenProcessIsAGap(t *testing.T) {
 	s.want(Filter{}, "Broker 1 is down, at least 4 min: KafkaOfflinePartitions fired")
 	clustertest.Equal(t, "downtimes", len(s.List(Filter{}).Downtimes), 1)
 	clustertest.Equal(t, "severity", s.newest().Alerts[0].Severity, "page")
+}
+
+// withOutages records one outage on each of some days.
+func withOutages(t *testing.T, days int) *scene {
+	s := newScene(t)
+	for range days {
+		s.polls(4*time.Minute, s.down(1, alert.Offline))
+		s.polls(10 * time.Minute)
+		s.polls(day - 14*time.Minute)
+	}
+	return s
+}
+
+func countIncidents(r *Record) int { return len(r.List(Filter{Limit: MaxLimit}).Incidents) }
+
+func TestDamagedLineCostsOnlyItsIncidents(t *testing.T) {
+	s := withOutages(t, 5)
+	s.polls(time.Minute, s.down(2, alert.Offline))
+	data := s.encoded()
+	lines := slices.Collect(bytes.Lines(data))
+	for name, c := range map[string]struct {
+		data []byte
+		left int
+	}{
+		"cut off":            {data[:len(data)-10], 5},
+		"missing line":       {slices.Concat(lines[:5]...), 5},
+		"repeated line":      {slices.Concat(data, lines[2]), 6},
+		"damaged line":       {slices.Concat(lines[0], lines[1][10:], slices.Concat(lines[2:]...)), 5},
+		"damaged first line": {data[10:], 5},
+		"missing first line": {slices.Concat(lines[1:]...), 5},
+		"unknown member":     {bytes.Replace(data, []byte(`"members":[`), []byte(`"members":[null,`), 1), 6},
+	} {
+		r, err := Decode(c.data, time.Time{})
+		clustertest.Equal(t, name+": is reported", err != nil, true)
+		clustertest.Equal(t, name+": incidents", countIncidents(r), c.left)
+		clustertest.Equal(t, name+": recorded since", r.Since.Equal(clustertest.T0), true)
+	}
+}
+
+func TestWrongClockDropsNothing(t *testing.T) {
+	for _, offset := range []time.Duration{365 * day, -365 * day} {
+		for _, restarts := range []bool{false, true} {
+			s := withOutages(t, 25)
+			s.Configure(Settings{MaxPollAge: 3 * time.Hour})
+			open := s.down(2, alert.Offline)
+			s.polls(time.Minute, open)
+			for _, jump := range []time.Duration{offset, -offset} {
+				s.at += jump
+				for range 2 {
+					if restarts {
+						s.restart(0)
+					}
+					s.polls(day, open)
+				}
+			}
+			name := fmt.Sprint(offset, ", restarts: ", restarts)
+			clustertest.Equal(t, name+": outages", len(s.List(Filter{Broker: new(int32(1))}).Incidents), 25)
+			for _, g := range slices.Concat(s.Downtimes, s.live[0].Gaps) {
+				if g.To.Sub(g.From) > 3*day {
+					t.Errorf("%s: false downtime %v", name, g)
+				}
+			}
+		}
+	}
+}
+
+func TestIncidentsExpireAfterALongDowntime(t *testing.T) {
+	s := withOutages(t, 10)
+	s.restart(40 * day)
+	s.polls(clockTrial)
+	clustertest.Equal(t, "while the clock may be wrong", countIncidents(s.Record), 10)
+	s.polls(time.Minute)
+	clustertest.Equal(t, "later", countIncidents(s.Record), 0)
+}
+
+func TestIncidentThatEndsBeforeItsStartIsKept(t *testing.T) {
+	s := withOutages(t, 1)
+	in := s.newest()
+	in.End = in.End.Add(-365 * day)
+	var a archive
+	a.add(in)
+	clustertest.Equal(t, "is dropped", a.dropBefore(in.Start), false)
+}
+
+// addBulky archives an incident of 30 kB, and returns its ID.
+func addBulky(a *archive, at time.Duration, alerts ...Alert) string {
+	start := clustertest.T0.Add(at)
+	id := start.Format("20060102-150405")
+	a.add(&Incident{Summary: Summary{ID: id, Start: start, End: start, Title: strings.Repeat("x", 30_000), Alerts: alerts}})
+	return id
+}
+
+func TestLastDaysAreDroppedLast(t *testing.T) {
+	var a archive
+	var outages []string
+	for hour := range 200 {
+		outages = append(outages, addBulky(&a, time.Duration(hour)*2*time.Hour, Alert{Severity: "critical"}))
+	}
+	quiet := addBulky(&a, 20*day)
+	addBulky(&a, 22*day, Alert{})
+	clustertest.Equal(t, "is kept for two days", a.find(quiet) != nil, true)
+	addBulky(&a, 24*day, Alert{})
+	clustertest.Equal(t, "is kept for four days", a.find(quiet) != nil, false)
+	for minute := range 500 {
+		quiet = addBulky(&a, 25*day+time.Duration(minute)*time.Minute)
+	}
+	clustertest.Equal(t, "has the last of a flood", a.find(quiet) != nil, true)
+	clustertest.Equal(t, "has an outage before the flood", a.find(outages[150]) != nil, true)
+}
+
+func TestShortenedIncidentCountsItsProblems(t *testing.T) {
+	large := &Incident{Summary: Summary{ID: "large"}, MoreProblems: 7}
+	for i := range 100 {
+		large.Problems = append(large.Problems, &Problem{Title: fmt.Sprint(i), Reason: strings.Repeat("x", 400)})
+	}
+	var a archive
+	a.add(large)
+	a.shortenOne()
+	short := a.find("large").decode()
+	clustertest.Equal(t, "problems", fmt.Sprint(len(short.Problems), " and ", short.MoreProblems), "20 and 87")
+	clustertest.Equal(t, "first", short.Problems[0].Title, "0")
 }

@@ -73,6 +73,8 @@ type header struct {
 	Downtimes []Gap          `json:"downtimes,omitempty"`
 	Notes     []note         `json:"notes,omitempty"`
 	Tests     []recordedTest `json:"tests,omitempty"`
+	// LastJump has the polls before and after the last jump of the clock.
+	LastJump Gap `json:"last_jump,omitzero"`
 }
 
 type note struct {
@@ -124,6 +126,7 @@ func (r *Record) Observe(s *cluster.Snapshot, isFirstShard bool) []Notification 
 		isOvertaken:  map[findingKey]bool{},
 		isBlind:      map[*live]bool{},
 	}
+	p.noteJump()
 	p.noteStart()
 	findings := p.find()
 	p.updateMembers(findings)
@@ -172,6 +175,9 @@ func (p *pass) expire() {
 		p.archive.add(in.describe())
 		return true
 	})
+	if !p.trustsClock(p.now) {
+		return
+	}
 	limit := p.now.Add(-Retention)
 	if p.archive.dropBefore(limit) {
 		p.change(savePeaks)
