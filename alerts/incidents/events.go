@@ -1,24 +1,67 @@
 package incidents
 
 import (
+	"fmt"
 	"slices"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/util/humanize"
 )
 
-// eventMargin is how long before or after an incident an event may be related to it, as an announcement or an election.
-const eventMargin = 10 * time.Minute
+const (
+	// EventRetention is how long events are listed. The timeline of an incident keeps its events for longer.
+	EventRetention = 24 * time.Hour
+	maxEvents      = 200
+	maxEventBytes  = 1000
+	// busyHour is the number of events above which an hour is summarized before older events are dropped.
+	busyHour = 30
+	// eventMargin is how long before or after an incident an event may be related to it, as an announcement or an election.
+	eventMargin = 10 * time.Minute
+)
 
-type event struct {
-	Entry
-	brokers []int32
+// Event is a change in a cluster.
+type Event struct {
+	// At is the time of the election or command, or of the poll that detected the change.
+	At time.Time `json:"at"`
+	// Kind is `change` for a detected change, or `command` for an election or command. It is omitted for other events, such
+	// as the start and the end of a problem.
+	Kind EventKind `json:"kind,omitempty"`
+	// Text is what happened.
+	Text string `json:"text"`
+	// Bad is true if a problem started.
+	Bad bool `json:"problem,omitempty"`
+	// Brokers holds the IDs of the brokers that a detected change or a problem is about.
+	Brokers []int32 `json:"brokers,omitempty"`
+
+	// summarized is the number of events that this one replaces.
+	summarized int
 }
 
-// AddEvent adds a change in the cluster or an operator's command to the incidents that it may be related to. The brokers
-// may be nil. An event that is added again is ignored.
-func (r *Record) AddEvent(at time.Time, text string, brokers []int32) {
+// EventKind is the kind of an event. Only events with a kind appear in timelines, which have their own entries for problems.
+type EventKind string
+
+// A command may be reported late and repeatedly, because another instance may have received it.
+const (
+	EventChange  EventKind = "change"
+	EventCommand EventKind = "command"
+)
+
+// AddEvent adds an event to the list, and to the incidents that it may be related to. An event that is added again is
+// ignored.
+func (r *Record) AddEvent(e Event) {
+	e.Text = cut(e.Text, maxEventBytes)
+	e.Brokers = slices.Compact(slices.Sorted(slices.Values(e.Brokers)))
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	e := event{Entry: Entry{At: at, Kind: EntryEvent, Text: shorten(text)}, brokers: brokers}
+	i := len(r.events)
+	for i > 0 && r.events[i-1].At.After(e.At) {
+		i--
+	}
+	if slices.ContainsFunc(r.events[:i], func(known Event) bool { return known.At.Equal(e.At) && known.Text == e.Text }) {
+		return
+	}
+	r.events = slices.Insert(r.events, i, e)
+	r.limitEvents()
 	isTaken := false
 	for _, in := range slices.Backward(r.live) {
 		// An event belongs to an incident that has ended only if no newer one has it.
@@ -30,28 +73,147 @@ func (r *Record) AddEvent(at time.Time, text string, brokers []int32) {
 			r.saveBy(r.LastPoll.Add(saveTimeline))
 		}
 	}
-	// A command may follow one incident, and lead up to the next.
-	if !isTaken || len(brokers) == 0 {
-		r.recentEvents = append(r.recentEvents[max(len(r.recentEvents)-keptEntries+1, 0):], e)
+}
+
+// addEarlierEvents gives a new incident the events that may have led up to it.
+func (r *Record) addEarlierEvents(in *live) {
+	for _, e := range r.events {
+		if !in.isRelated(e) {
+			continue
+		}
+		// Only a command may follow one incident, and lead up to the next.
+		if len(e.Brokers) == 0 || !slices.ContainsFunc(r.live, func(other *live) bool { return other.hasEvent(e) }) {
+			in.addEvent(e)
+		}
 	}
 }
 
 // addEvent reports whether an event is new and related to the incident.
-func (in *live) addEvent(e event) bool {
-	if in.Scope != ScopeCluster || in.Start.Sub(e.At) > eventMargin {
+func (in *live) addEvent(e Event) bool {
+	if !in.isRelated(e) || in.hasEvent(e) {
+		return false
+	}
+	in.add(Entry{At: e.At, Kind: EntryEvent, Text: e.Text})
+	return true
+}
+
+func (in *live) isRelated(e Event) bool {
+	if e.Kind == "" || in.Scope != ScopeCluster {
+		return false
+	}
+	if in.Start.Sub(e.At) > eventMargin {
 		return false
 	}
 	if !in.End.IsZero() && e.At.Sub(in.End) > eventMargin {
 		return false
 	}
 	// A fault that has been standing for long only has the events of its own brokers.
-	isOwn := slices.ContainsFunc(e.brokers, func(id int32) bool { return slices.Contains(in.Brokers, id) })
-	if !isOwn && e.At.Sub(in.Changed) > maxStandstill {
-		return false
+	isOwn := slices.ContainsFunc(e.Brokers, func(id int32) bool { return slices.Contains(in.Brokers, id) })
+	return isOwn || e.At.Sub(in.Changed) <= maxStandstill
+}
+
+func (in *live) hasEvent(e Event) bool {
+	return slices.ContainsFunc(in.Timeline, func(known Entry) bool { return known.At.Equal(e.At) && known.Text == shorten(e.Text) })
+}
+
+// limitEvents makes room at the cost of the busiest hour, or else of the oldest events.
+func (r *Record) limitEvents() {
+	for len(r.events) > maxEvents {
+		hour := r.busiestHour()
+		if len(hour) <= busyHour {
+			break
+		}
+		r.summarizeOne(hour)
 	}
-	if slices.ContainsFunc(in.Timeline, func(known Entry) bool { return known.At.Equal(e.At) && known.Text == e.Text }) {
-		return false
+	r.events = slices.Delete(r.events, 0, max(len(r.events)-maxEvents, 0))
+}
+
+// busiestHour returns the indexes of the events that may be summarized, for the hour that has most of them.
+func (r *Record) busiestHour() (busiest []int) {
+	byHour := map[time.Time][]int{}
+	for i, e := range r.events {
+		// A command would be added again.
+		if e.Kind == EventCommand || e.summarized > 0 {
+			continue
+		}
+		byHour[e.hour()] = append(byHour[e.hour()], i)
+		if len(byHour[e.hour()]) > len(busiest) {
+			busiest = byHour[e.hour()]
+		}
 	}
-	in.add(e.Entry)
-	return true
+	return busiest
+}
+
+func (e Event) hour() time.Time { return e.At.UTC().Truncate(time.Hour) }
+
+// summarizeOne removes one event of an hour and counts it in the hour's summary. The first and last events stay,
+// because they show the cause and the outcome. Of the others, the starts of problems stay longest.
+func (r *Record) summarizeOne(hour []int) {
+	middle := hour[busyHour/3 : len(hour)-busyHour/3]
+	routine := slices.IndexFunc(middle, func(i int) bool { return !r.events[i].Bad })
+	i := middle[max(routine, 0)]
+	removed := r.events[i]
+	r.events = slices.Delete(r.events, i, i+1)
+
+	i = slices.IndexFunc(r.events, func(e Event) bool { return e.summarized > 0 && e.hour().Equal(removed.hour()) })
+	if i < 0 {
+		i = hour[0]
+		r.events = slices.Insert(r.events, i, Event{At: r.events[i].At})
+	}
+	summary := &r.events[i]
+	summary.summarized++
+	summary.Bad = summary.Bad || removed.Bad
+	summary.Text = fmt.Sprintf("%s more events in the hour from %s are not listed", humanize.Count(summary.summarized), humanize.InUTC(removed.hour()))
+}
+
+// isWithinDay is also false for what is far in the future, because the clock was set back.
+func isWithinDay(at, now time.Time) bool { return now.Sub(at).Abs() < EventRetention }
+
+// Recent is what has happened in the last 24 hours. Its lists are sorted newest first.
+type Recent struct {
+	Events    []Event
+	Downtimes []Gap
+	// FullSince is the time of the oldest event if older ones have been dropped for lack of room, and otherwise zero.
+	FullSince time.Time
+}
+
+// Recent returns the events and downtimes of the last 24 hours.
+func (r *Record) Recent(now time.Time) Recent {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	recent := Recent{
+		Events:    slices.DeleteFunc(slices.Clone(r.events), func(e Event) bool { return !isWithinDay(e.At, now) }),
+		Downtimes: slices.DeleteFunc(slices.Clone(r.Downtimes), func(g Gap) bool { return !isWithinDay(g.To, now) }),
+	}
+	slices.Reverse(recent.Events)
+	slices.Reverse(recent.Downtimes)
+	if len(r.events) >= maxEvents {
+		recent.FullSince = r.events[0].At
+	}
+	return recent
+}
+
+// SaveEvents returns the events, the oldest first. They belong into the state file, because they change too often for
+// the record's large file.
+func (r *Record) SaveEvents() []Event {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clone(r.events)
+}
+
+// Restore adds what the state file has. Releases up to 0.10.0 also kept downtimes there, and those before it had no record.
+func (r *Record) Restore(events []Event, downtimes []Gap, lastPoll time.Time) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.events = slices.Clone(events)
+	if r.LastPoll.IsZero() {
+		r.LastPoll = lastPoll
+	}
+	for _, g := range downtimes {
+		if !slices.ContainsFunc(r.Downtimes, func(known Gap) bool { return known.From.Before(g.To) && g.From.Before(known.To) }) {
+			r.Downtimes = append(r.Downtimes, g)
+			r.saveBy(g.To)
+		}
+	}
+	slices.SortStableFunc(r.Downtimes, func(a, b Gap) int { return a.From.Compare(b.From) })
 }

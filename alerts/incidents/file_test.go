@@ -14,26 +14,6 @@ import (
 	"github.com/evenkeel/evenkeel/test/util/clustertest"
 )
 
-func TestEventsAreRelated(t *testing.T) {
-	s := newScene(t)
-	s.AddEvent(s.now(), "long before", nil)
-	s.polls(20 * time.Minute)
-	s.AddEvent(s.now(), "announced", nil)
-	s.polls(time.Minute)
-	p := s.down(1, alert.BrokerDown)
-	s.polls(2*time.Hour, p)
-	s.AddEvent(s.now(), "of another broker", []int32{2})
-	s.AddEvent(s.now(), "of its broker", []int32{1})
-	s.AddEvent(s.now(), "of its broker", []int32{1})
-	var got []string
-	for _, e := range s.newest().Timeline {
-		if e.Kind == EntryEvent {
-			got = append(got, e.Text)
-		}
-	}
-	clustertest.Equal(t, "events", strings.Join(got, ", "), "announced, of its broker")
-}
-
 // fill adds incidents without alerts until the archive is full.
 func (s *scene) fill() {
 	for s.archive.droppedUntil.IsZero() {

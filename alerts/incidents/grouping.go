@@ -102,9 +102,7 @@ func (p *pass) open(f *finding) *live {
 	}
 	in.ID = p.newID(f.start)
 	p.live = append(p.live, in)
-	for _, e := range p.recentEvents {
-		in.addEvent(e)
-	}
+	p.addEarlierEvents(in)
 	return in
 }
 

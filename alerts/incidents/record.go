@@ -36,8 +36,8 @@ type Record struct {
 	firing  map[alertKey]*firing
 	// troubledSince contains since when groups without an alert have been stopped or falling behind.
 	troubledSince map[string]time.Time
-	// recentEvents may lead up to an incident that has not started yet.
-	recentEvents []event
+	// events contains the events of the last day, the oldest first.
+	events []Event
 	// counts are the partitions of the whole cluster that the last poll found unhealthy.
 	counts Peaks
 	// hasPolled is false until this process has recorded a poll, and again after it has been suspended.
@@ -183,6 +183,7 @@ func (p *pass) expire() {
 		p.change(savePeaks)
 	}
 	p.Downtimes = slices.DeleteFunc(p.Downtimes, func(g Gap) bool { return g.To.Before(limit) })
+	p.events = slices.DeleteFunc(p.events, func(e Event) bool { return !isWithinDay(e.At, p.now) })
 	p.Notes = slices.DeleteFunc(p.Notes, func(n note) bool { return n.At.Before(limit) })
 }
 

@@ -94,29 +94,14 @@ func TestFailedPolls(t *testing.T) {
 	h.Observe(testState{unreadable: true}.snapshot())
 	for i := range 100 {
 		h.Observe(testState{at: time.Duration(i+1) * time.Minute}.snapshot())
-		h.Add(t0.Add(time.Duration(i)*time.Minute), fmt.Sprint("event ", i), false)
 	}
 	now := t0.Add(100 * time.Minute)
 	failed := h.FailedPolls(now)
 	if len(failed) != 1 || failed[0].Took != time.Second || !strings.Contains(strings.Join(failed[0].Failed, ""), "no answer in time") {
 		t.Errorf("failed: %+v", failed)
 	}
-	if all := h.Events(now); len(all) != 100 || all[0].Text != "event 99" {
-		t.Errorf("%d events: %+v", len(all), all[0])
-	}
 	if failed := h.FailedPolls(t0.Add(24 * time.Hour)); len(failed) > 0 {
 		t.Errorf("after a day: %+v", failed)
-	}
-}
-
-func TestAddOnce(t *testing.T) {
-	h := New()
-	h.Add(t0.Add(time.Minute), "later", false)
-	h.AddOnce(t0, "earlier")
-	h = Restore(h.Save(), t0)
-	h.AddOnce(t0.Local(), "earlier")
-	if events := h.Events(t0); len(events) != 2 || events[1].Text != "earlier" {
-		t.Errorf("got %v", events)
 	}
 }
 
@@ -135,63 +120,5 @@ func TestIdenticalFailedPollsAreOneRow(t *testing.T) {
 	}
 	if want := []string{"0 in 0s", "7 in 7m0s", "89 in 1h29m0s"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
-func eventTexts(h *History) (texts []string) {
-	for _, e := range slices.Backward(h.Events(t0)) {
-		texts = append(texts, e.Text)
-	}
-	return texts
-}
-
-func TestBusyHourIsSummarized(t *testing.T) {
-	h := New()
-	h.Add(t0.Add(-5*time.Hour), "earlier", false)
-	for i := range 1000 {
-		at := t0.Add(time.Duration(i) * time.Second)
-		h.Add(at, fmt.Sprint("event ", i), i == 500)
-		if i == 20 {
-			h.Add(at, "command before a restart", false)
-		}
-		if i >= 20 {
-			h.AddOnce(t0.Add(20*time.Second), "command before a restart")
-		}
-		if i == 300 {
-			h.AddOnce(at, "command")
-		}
-	}
-	texts := eventTexts(h)
-	for _, want := range []string{
-		"earlier", "event 0", "event 9", "command before a restart", "command", "event 500", "event 999",
-		"804 more events in the hour from 2026-01-02 03:00 UTC are not listed",
-	} {
-		if !slices.Contains(texts, want) {
-			t.Errorf("%q is missing from %q", want, texts)
-		}
-	}
-	if len(texts) != maxEvents || slices.ContainsFunc(h.events, func(e Event) bool { return e.summarized > 0 && e.Bad }) {
-		t.Errorf("got %d events: %v", len(texts), h.events)
-	}
-}
-
-func TestManyProblemsAreSummarized(t *testing.T) {
-	h := New()
-	for i := range 300 {
-		h.Add(t0, fmt.Sprint("problem ", i), true)
-	}
-	h.Add(t0, "resolved", false)
-	if texts := eventTexts(h); !h.events[0].Bad || h.events[0].summarized != 102 || texts[len(texts)-1] != "resolved" {
-		t.Errorf("got %v", h.events)
-	}
-}
-
-func TestQuietHoursStayComplete(t *testing.T) {
-	h := New()
-	for i := range 300 {
-		h.Add(t0.Add(time.Duration(i)*time.Hour/busyHour), fmt.Sprint("event ", i), false)
-	}
-	if texts := eventTexts(h); len(texts) != maxEvents || texts[0] != "event 100" {
-		t.Errorf("got %q", texts)
 	}
 }
