@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"io"
@@ -77,18 +78,25 @@ func snapshotFor(r *http.Request, watcher *watch.Watcher) (*cluster.Snapshot, er
 // serveHistory answers the history command.
 func (e *Exporter) serveHistory(w http.ResponseWriter, r *http.Request) {
 	query := r.URL.Query()
-	watcher := watch.Find(e.currentWatchers(), query.Get("cluster"))
+	name := cmp.Or(query.Get("removed"), query.Get("cluster"))
+	watcher := watch.Find(e.withRemoved(name), name)
 	if watcher == nil {
-		http.Error(w, api.UnknownClusterError(query.Get("cluster")).Error(), http.StatusBadRequest)
+		http.Error(w, api.UnknownClusterError(name).Error(), http.StatusBadRequest)
 		return
 	}
 	id := query.Get("id")
 	query.Del("cluster")
+	query.Del("removed")
 	query.Del("id")
 	filter, err := api.ParseIncidentFilter(query)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	api.WriteJSON(w, commands.HistoryQuestion{ID: id, Filter: filter}.Answer(&watcher.Config, hostproc.ProcessName(), watcher.Incidents()))
+	instance := hostproc.ProcessName()
+	// The command presents a record without an instance as a stored one, whose open incidents have an unknown end.
+	if watcher.IsRemoved {
+		instance = ""
+	}
+	api.WriteJSON(w, commands.HistoryQuestion{ID: id, Filter: filter}.Answer(&watcher.Config, instance, watcher.Incidents()))
 }
