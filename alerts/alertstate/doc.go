@@ -34,4 +34,7 @@
 // [Tracker.Update] has three steps. It matches what the checks have found with the problems of the last poll
 // (tracker.go), records the occurrences of their failures (recorder.go), and applies an ordered list of rules to each
 // case (rules.go). Each problem gets the name of the rule that applied.
+//
+// [Fired.Next] then says which alerts of problems, risks and tests have fired or resolved. The record of incidents, the
+// log and evenkeel's own sender only pass that on.
 package alertstate

@@ -7,9 +7,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// KeepFiring is how long the alerting rules keep an alert after its last poll.
-const KeepFiring = 5 * time.Minute
-
 // stillFiring is how long Alertmanager may keep an alert after its last poll. It includes a scrape and an evaluation.
 const stillFiring = KeepFiring + 30*time.Second
 

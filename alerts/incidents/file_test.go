@@ -142,13 +142,12 @@ func TestAbandon(t *testing.T) {
 
 func TestFrozenProcessIsAGap(t *testing.T) {
 	s := newScene(t)
-	s.Configure(Settings{MaxPollAge: 3 * time.Minute, Severities: map[string]string{alert.Offline.Name: "page"}})
+	s.Configure(Settings{MaxPollAge: 3 * time.Minute})
 	s.polls(5*time.Minute, s.down(1, alert.Offline))
 	s.at += 8 * time.Hour
 	s.polls(time.Minute)
 	s.want(Filter{}, "Broker 1 is down, at least 4 min: KafkaOfflinePartitions fired")
 	clustertest.Equal(t, "downtimes", len(s.List(Filter{}).Downtimes), 1)
-	clustertest.Equal(t, "severity", s.newest().Alerts[0].Severity, "page")
 }
 
 // withOutages records one outage on each of some days.

@@ -55,8 +55,6 @@ type Settings struct {
 	PollInterval time.Duration
 	// MaxPollAge is the longest time between two polls of an evenkeel that is running.
 	MaxPollAge time.Duration
-	// Severities contains the alerts whose severity label is replaced by a configured label.
-	Severities map[string]string
 }
 
 // Configure replaces the settings.

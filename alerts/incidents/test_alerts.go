@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/evenkeel/evenkeel/alerts/alertstate"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -34,9 +33,16 @@ func (p *pass) updateTests() {
 	p.Tests = slices.DeleteFunc(p.Tests, func(t recordedTest) bool { return !t.Alert.Resolved.IsZero() })
 }
 
+// testAlert returns the alert of a test. If the snapshot has none, it has resolved in a poll that the record has missed.
+func (p *pass) testAlert(id string) cluster.FiredAlert {
+	if i := slices.IndexFunc(p.s.Alerts, func(a cluster.FiredAlert) bool { return a.Test == id }); i >= 0 {
+		return p.s.Alerts[i]
+	}
+	return cluster.FiredAlert{Inactive: p.now, Resolved: p.now, ResolvedAfter: p.LastPoll}
+}
+
 func (p *pass) startTest(t cluster.AlertTest) {
-	a := p.alertOf(t.State())
-	a.Test = t.ID
+	a := alertOf(p.testAlert(t.ID))
 	switch builtIn[t.Alert].Label {
 	case "consumergroup":
 		a.Owner = p.s.Owners.Groups[t.Subject]
@@ -51,7 +57,8 @@ func (p *pass) startTest(t cluster.AlertTest) {
 }
 
 func (p *pass) updateTest(t *recordedTest) {
-	if slices.ContainsFunc(p.s.AlertTests, func(running cluster.AlertTest) bool { return running.ID == t.Test.ID }) {
+	a := p.testAlert(t.Test.ID)
+	if a.Inactive.IsZero() {
 		// During a reload, a poll of the old watcher may have missed the test.
 		t.Ended = time.Time{}
 		return
@@ -63,18 +70,11 @@ func (p *pass) updateTest(t *recordedTest) {
 		}
 		p.change(saveNow)
 	}
-	lastFiring := t.Ended
-	if !t.EndedAfter.IsZero() {
-		lastFiring = t.EndedAfter
-	}
-	if p.now.Sub(lastFiring) < alertstate.KeepFiring {
+	if a.IsFiring() {
 		return
 	}
-	t.Alert.Resolved = lastFiring.Add(alertstate.KeepFiring)
-	if !p.hasPolled {
-		t.Alert.Resolved = p.now
-		t.Alert.ResolvedAfter = p.LastPoll
-	}
+	t.Alert.Resolved = a.Resolved
+	t.Alert.ResolvedAfter = a.ResolvedAfter
 	p.archive.add(t.describe())
 	p.sent = append(p.sent, Notification{Alert: t.Alert, Incident: t.Incident})
 	p.change(saveNow)

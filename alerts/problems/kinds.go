@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/evenkeel/evenkeel/alerts/alert"
+	"github.com/evenkeel/evenkeel/alerts/alertstate"
 	"github.com/evenkeel/evenkeel/alerts/problems/brokers"
 	"github.com/evenkeel/evenkeel/alerts/problems/detect"
 	"github.com/evenkeel/evenkeel/alerts/problems/groups"
@@ -50,6 +51,25 @@ func ConcernsAllOwners(key cluster.ProblemKey) bool {
 // the others keep to their groups and topics, and to themselves. Any shard that sees a truncated log reports it.
 func IsOfShard(isFirst, isOfGroupOrTopic bool, name string) bool {
 	return isFirst || isOfGroupOrTopic || name == alert.UncleanElection.Name || strings.HasPrefix(name, "Evenkeel")
+}
+
+// AlertsOfShard returns the pending and due alerts that a shard reports, and then those of the tests.
+func AlertsOfShard(s *cluster.Snapshot, isFirst bool) (all []cluster.AlertState) {
+	for _, state := range alertstate.ActiveAlerts(append(s.RiskFindings(), s.Problems...)) {
+		subject := detect.BuiltInAlerts[state.Name].Label
+		if !IsOfShard(isFirst, subject == "consumergroup" || subject == "topic", OwnAlert(state)) {
+			continue
+		}
+		// The delay is that of the failure's own alert, which a rule on the start of the problem cannot know.
+		if state.Name == alert.NewFailure.Name && s.Finished.Before(state.Fires) {
+			continue
+		}
+		all = append(all, state)
+	}
+	for _, t := range s.AlertTests {
+		all = append(all, t.State())
+	}
+	return all
 }
 
 // OwnerOf returns the owner of a problem's group or topic, or "".

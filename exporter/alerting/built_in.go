@@ -8,7 +8,6 @@ import (
 
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/alerts/alert"
-	"github.com/evenkeel/evenkeel/alerts/alertstate"
 	"github.com/evenkeel/evenkeel/alerts/ruler"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
@@ -37,12 +36,14 @@ func builtInRules(cfg config.Alerts) (clusterRules, processRules []*ruler.Rule, 
 			r.For = a.After
 			processRules = append(processRules, r)
 		} else {
-			r.KeepFiringFor = alertstate.KeepFiring
 			clusterRules = append(clusterRules, r)
 		}
 	}
 	return clusterRules, processRules, nil
 }
+
+// ownSeverity is the severity label of a rule whose alerts each have their own.
+const ownSeverity = "{{ $labels.severity }}"
 
 // ruleLabels must not change between releases. The state file finds a firing alert by the name and labels of its rule,
 // so the alert would notify again.
@@ -50,7 +51,7 @@ func ruleLabels(a *alert.Alert, cfg config.Alerts) map[string]string {
 	labels := map[string]string{}
 	maps.Copy(labels, cfg.Labels)
 	labels["component"] = a.Component
-	labels["severity"] = cmp.Or(a.Severity, "{{ $labels.severity }}")
+	labels["severity"] = cmp.Or(a.Severity, ownSeverity)
 	maps.Copy(labels, cfg.Overrides[a.Name].Labels)
 	return labels
 }

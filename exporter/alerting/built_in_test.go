@@ -2,11 +2,13 @@ package alerting
 
 import (
 	"log/slog"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/evenkeel/evenkeel/alerts/ruler"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
 
@@ -27,6 +29,31 @@ func TestAlertsOfLastReleaseAreRestored(t *testing.T) {
 		if restored := e.Save(); len(stored) == 0 || len(restored) != len(stored) {
 			t.Errorf("%q: restored %v of %v", name, restored, stored)
 		}
+	}
+}
+
+// Release 0.10.0 has saved the firing alerts only with its incidents. One that is not found there would resolve early.
+func TestAlertsOfLastReleaseKeepFiring(t *testing.T) {
+	rules, _, err := builtInRules(config.Alerts{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	file, err := state.Read("../cli/testdata/releases/0.10.0/state.json", slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	record, err := file.ReadIncidents("prod")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := &cluster.Snapshot{Finished: record.Fired().At.Add(time.Minute)}
+	s.Alerts = record.Fired().Next(s, nil, false).Alerts
+	e := ruler.New(ruler.Options{Rules: rules})
+	e.Restore(file.Cluster("prod").Alerts, s.Finished)
+	e.Observe(t.Context(), ruler.Poll{At: s.Finished, Samples: slices.Values([]ruler.Sample{}), Firing: firingIn(s)})
+	firing := slices.DeleteFunc(slices.Clone(e.Alerts()), func(a ruler.AlertStatus) bool { return a.State != ruler.Firing })
+	if len(firing) != 4 {
+		t.Errorf("want three alerts and a test, got %v", firing)
 	}
 }
 

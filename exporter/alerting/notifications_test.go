@@ -10,6 +10,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/evenkeel/evenkeel/alerts/alertstate"
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -21,6 +22,7 @@ type outage struct {
 	*testing.T
 	*Manager
 	trackedSince time.Time
+	fired        alertstate.Fired
 }
 
 func runOutage(t *testing.T, test func(*outage)) {
@@ -56,14 +58,25 @@ func (o *outage) reload(name, overrides string) {
 }
 
 func brokerDown(isDue bool) collectors.Alert {
-	return collectors.Alert{AlertState: cluster.AlertState{Name: "KafkaBrokerDown", Start: time.Now()}, IsDue: isDue}
+	a := cluster.AlertState{Name: "KafkaBrokerDown", Severity: "warning", Start: time.Now(), Fires: time.Now()}
+	if !isDue {
+		a.Fires = a.Start.Add(time.Hour)
+	}
+	return collectors.Alert{AlertState: a}
 }
 
 // poll polls once a minute.
 func (o *outage) poll(minutes int, decided ...collectors.Alert) {
 	for range minutes {
 		time.Sleep(time.Minute)
-		o.Observe(&cluster.Snapshot{Cluster: "a", Finished: time.Now(), TrackedSince: o.trackedSince}, collectors.Encoded{Alerts: decided})
+		var active []cluster.AlertState
+		for _, a := range decided {
+			active = append(active, a.AlertState)
+		}
+		s := &cluster.Snapshot{Cluster: "a", Finished: time.Now(), TrackedSince: o.trackedSince}
+		o.fired = o.fired.Next(s, active, s.Finished.Sub(o.fired.At) > 3*time.Minute)
+		s.Alerts = o.fired.Alerts
+		o.Observe(s, collectors.Encoded{Alerts: decided})
 		o.Wait()
 	}
 }
@@ -137,5 +150,47 @@ func TestForgottenAlertResolves(t *testing.T) {
 		o.poll(3, brokerDown(false))
 		o.poll(1)
 		o.wantSent()
+	})
+}
+
+func TestAlertResolvesWithItsDecision(t *testing.T) {
+	runOutage(t, func(o *outage) {
+		for overrides, severity := range map[string]string{"": "warning", `KafkaBrokerDown: {labels: {severity: '{{ "page" }}'}}`: "page"} {
+			o.reload("a", overrides)
+			o.poll(1, brokerDown(true))
+			o.poll(5)
+			o.wantSent("firing " + severity)
+			o.poll(1)
+			o.wantSent("resolved " + severity)
+			o.poll(30)
+		}
+	})
+}
+
+func TestEachSeverityResolvesByItself(t *testing.T) {
+	lagging := func(severity string) collectors.Alert {
+		a := cluster.AlertState{Name: "KafkaConsumerGroupLagging", Subject: "a\tb", Severity: severity, Fires: time.Now()}
+		return collectors.Alert{AlertState: a, Labels: map[string]string{"consumergroup": `a\u0009b`, "severity": severity}}
+	}
+	runOutage(t, func(o *outage) {
+		o.poll(1, lagging("warning"))
+		o.poll(2, lagging("critical"))
+		o.poll(3)
+		o.wantSent("firing critical", "firing warning")
+		o.poll(1)
+		o.wantSent("firing critical", "resolved warning")
+	})
+}
+
+func TestAlertFiresAgainAfterResolvingDuringAStop(t *testing.T) {
+	runOutage(t, func(o *outage) {
+		o.poll(1, brokerDown(true))
+		o.poll(1)
+		time.Sleep(time.Hour)
+		o.restart("a", "")
+		o.poll(1, brokerDown(true))
+		if sent := o.notifications(); len(sent) != 1 || !sent[0].FiredAt.Equal(time.Now()) {
+			o.Errorf("sent %v", sent)
+		}
 	})
 }

@@ -1,0 +1,67 @@
+package alerting
+
+import (
+	"time"
+
+	"github.com/prometheus/prometheus/model/labels"
+	"github.com/prometheus/prometheus/promql"
+
+	"github.com/evenkeel/evenkeel/alerts/ruler"
+	"github.com/evenkeel/evenkeel/collectors"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/metrics"
+)
+
+// decisions returns the built-in alerts as series. Those that a snapshot has fired, and that still have a cause, are due.
+func decisions(s *cluster.Snapshot, all []collectors.Alert) map[string]ruler.Decision {
+	isDue := map[diagnosisKey]bool{}
+	for _, a := range s.Alerts {
+		if a.Inactive.IsZero() {
+			isDue[firedKeyOf(a)] = true
+		}
+	}
+	byName := map[string]ruler.Decision{}
+	for _, a := range all {
+		series := promql.Sample{
+			Metric: labels.NewBuilder(labels.FromMap(a.Labels)).Set(metrics.ClusterLabel, s.Cluster).Labels(),
+			F:      float64(a.Start.Unix()),
+		}
+		d := byName[a.Name]
+		if isDue[diagnosisKeyOf(a.Name, series.Metric)] {
+			d.Due = append(d.Due, series)
+		} else {
+			d.Pending = append(d.Pending, series)
+		}
+		byName[a.Name] = d
+	}
+	return byName
+}
+
+func firedKeyOf(a cluster.FiredAlert) diagnosisKey {
+	values := map[string]string{builtIn[a.Name].Label: metrics.LabelValue(a.Subject)}
+	if a.Test != "" {
+		values["failure"] = a.Test
+	}
+	return diagnosisKey{a.Name, values[builtIn[a.Name].Label], values["failure"]}
+}
+
+// firingIn returns a function that finds the alert of a built-in rule among those that are firing in a snapshot.
+func firingIn(s *cluster.Snapshot) ruler.FiringFunc {
+	firing := map[diagnosisKey][]cluster.FiredAlert{}
+	for _, a := range s.Alerts {
+		if a.IsFiring() {
+			firing[firedKeyOf(a)] = append(firing[firedKeyOf(a)], a)
+		}
+	}
+	return func(r *ruler.Rule, alert labels.Labels) (fired, inactive time.Time) {
+		// The snapshot does not know the result of a user's template.
+		_, isFixed := r.Severity()
+		isCustom := !isFixed && r.Labels["severity"] != ownSeverity
+		for _, a := range firing[diagnosisKeyOf(r.Name, alert)] {
+			if isCustom || a.Severity == alert.Get("severity") {
+				return a.Fired, a.Inactive
+			}
+		}
+		return time.Time{}, time.Time{}
+	}
+}
