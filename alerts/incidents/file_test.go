@@ -270,3 +270,16 @@ func TestShortenedIncidentCountsItsProblems(t *testing.T) {
 	clustertest.Equal(t, "problems", fmt.Sprint(len(short.Problems), " and ", short.MoreProblems), "20 and 87")
 	clustertest.Equal(t, "first", short.Problems[0].Title, "0")
 }
+
+func TestRealDowntimesOutlastFurtherJumps(t *testing.T) {
+	s := withOutages(t, 1)
+	for _, jump := range []time.Duration{3 * day, 4 * day, -365 * day} {
+		s.restart(jump)
+		s.polls(time.Minute)
+	}
+	var days []time.Duration
+	for _, g := range s.Downtimes {
+		days = append(days, g.To.Sub(g.From).Truncate(day))
+	}
+	clustertest.Equal(t, "downtimes", fmt.Sprint(days), fmt.Sprint([]time.Duration{3 * day, 4 * day}))
+}
