@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/test/util/clustertest"
 )
 
 var t0 = time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)
@@ -121,4 +122,24 @@ func TestIdenticalFailedPollsAreOneRow(t *testing.T) {
 	if want := []string{"0 in 0s", "7 in 7m0s", "89 in 1h29m0s"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
+}
+
+func TestSavedIsBounded(t *testing.T) {
+	long := strings.Repeat("€", 10_000)
+	h := New()
+	now := t0
+	for i := range 2 * maxFailedPolls {
+		failed := map[cluster.Source]cluster.Outcome{cluster.SourceGroups: {Err: fmt.Errorf("%d: %s", i, long)}}
+		now = now.Add(time.Second)
+		h = Restore(h.Save())
+		h.Observe(&cluster.Snapshot{Finished: now, Outcomes: failed})
+	}
+	saved := h.Save()
+	clustertest.Equal(t, "polls", len(saved.FailedPolls), maxFailedPolls)
+	clustertest.Equal(t, "error is shortened", len(saved.FailedPolls[0].Failed[0]) < 2*maxTextBytes, true)
+
+	h.Observe(&cluster.Snapshot{Finished: now.Add(Retention)})
+	later := h.Save()
+	clustertest.Equal(t, "entries a day later", len(later.FailedPolls), 0)
+	clustertest.Equal(t, "first poll", later.FirstPoll, t0.Add(time.Second))
 }
