@@ -87,6 +87,7 @@ func (a *archived) decode() *Incident {
 	if json.Unmarshal(a.data, &in) != nil {
 		return nil
 	}
+	in.addMissingHeadline()
 	return &in
 }
 

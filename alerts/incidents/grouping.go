@@ -1,30 +1,27 @@
 package incidents
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/alerts/problems/detect"
 )
 
 const (
-	// maxPause is how long after its end a recurring problem or a rolling restart can continue an incident.
+	// maxPause is how long after its end a subject that comes back, or the next step of a roll, continues an incident.
 	maxPause = 30 * time.Minute
-	// maxBreak is how long after its end any other problem can continue it, because its alerts are still firing.
-	maxBreak = 5 * time.Minute
 	// maxStandstill is how long an incident takes in further problems after one has started or ended.
 	maxStandstill = time.Hour
 	// maxGrowth is how long it does so at all, unless it is planned work.
 	maxGrowth = 12 * time.Hour
-	// minCrowd groups or topics that begin to fail within crowdSpread are one incident.
-	minCrowd    = 3
-	crowdSpread = 2 * time.Minute
 	// maxLive limits the incidents of a scope that are not archived yet.
 	maxLive = 200
 )
 
-// mayGrow reports whether a problem that begins at some time can still belong to an incident that goes on.
+// mayGrow reports whether a problem that begins at some time can still belong to an incident. A standing fault must not
+// swallow what happens days later.
 func (in *live) mayGrow(start time.Time) bool {
 	if start.Sub(in.Changed) > maxStandstill {
 		return false
@@ -32,18 +29,50 @@ func (in *live) mayGrow(start time.Time) bool {
 	return in.IsPlanned || start.Sub(in.Start) <= maxGrowth
 }
 
+// mayContinue reports whether an incident is recent enough for a subject that comes back.
+func (p *pass) mayContinue(in *live) bool {
+	if in.End.IsZero() {
+		return in.mayGrow(p.now)
+	}
+	return p.now.Sub(in.End) <= maxPause
+}
+
+// linkPlannedWork lets the next restart of a roll find its incident, although that has no member in between.
+func (p *pass) linkPlannedWork() {
+	for _, in := range p.live {
+		for _, work := range []string{subjectRoll, subjectMaintenance} {
+			if slices.Contains(in.Subjects, work) && p.mayContinue(in) {
+				p.linked[link{ScopeCluster, "planned", work}] = in
+			}
+		}
+	}
+}
+
 // incidentFor returns the incident that a new finding belongs to, or nil if it needs one of its own.
-func (p *pass) incidentFor(f *finding, isCrowd bool) *live {
+func (p *pass) incidentFor(f *finding) *live {
+	if f.cause != nil {
+		if m := p.members[f.cause.key]; m != nil {
+			return m.in
+		}
+		return nil
+	}
 	var sameScope []*live
 	for _, in := range slices.Backward(p.live) {
+		if p.beganInOutage(f, in) {
+			f.outage = in.Outage
+			return in
+		}
 		if in.Scope == f.scope {
 			sameScope = append(sameScope, in)
 		}
 	}
-	for _, in := range sameScope {
-		if p.belongsTo(f, in, isCrowd) {
+	for _, l := range p.linksOf(f) {
+		if in := p.linked[l].current(); in != nil && in.mayGrow(f.start) {
 			return in
 		}
+	}
+	if i := slices.IndexFunc(sameScope, func(in *live) bool { return p.comesBack(f, in) }); i >= 0 {
+		return sameScope[i]
 	}
 	if len(sameScope) >= maxLive {
 		return sameScope[0]
@@ -51,43 +80,141 @@ func (p *pass) incidentFor(f *finding, isCrowd bool) *live {
 	return nil
 }
 
-func (p *pass) belongsTo(f *finding, in *live, isCrowd bool) bool {
-	hasEnded := !in.End.IsZero()
-	// An incident that is only waiting for its last alert to resolve may have ended long ago.
-	if hasEnded && p.now.Sub(in.End) > maxPause {
+// beganInOutage reports whether the oldest unread message of a group dates from an outage that has affected the group.
+func (p *pass) beganInOutage(f *finding, in *live) bool {
+	if f.group == nil || in.LastHarm.IsZero() || p.stopsAnew(f, in) {
 		return false
 	}
-	if f.scope != ScopeCluster {
-		isRecent := p.now.Sub(in.Changed) <= maxPause && in.mayGrow(f.start)
-		if in.hasSubject(f) && (hasEnded || isRecent) {
-			return true
-		}
-		isCrowd = isCrowd || len(in.Problems) >= minCrowd
-		return f.scope != ScopeRisk && isCrowd && f.start.Sub(in.Start).Abs() <= crowdSpread
-	}
-	if !hasEnded {
-		return in.mayGrow(f.start)
-	}
-	// Replicas that catch up belong to whatever has just ended.
-	if f.onlyJoins {
-		return p.now.Sub(in.End) <= maxBreak
-	}
-	if in.IsPlanned != p.isPlanned(f) {
+	// While the outage lasts, the checks know which groups are waiting for it.
+	if in.LastHarm.Equal(p.now) && !in.HarmsAll {
 		return false
 	}
-	if in.IsPlanned {
-		return in.IsAnnounced == (f.Decision.Rule == cluster.RuleMaintenance)
+	start := f.start
+	if age := f.group.LagTime; age.Known() && p.now.Add(-age.Duration()).Before(start) {
+		start = p.now.Add(-age.Duration())
 	}
-	return in.hasSubject(f) || p.now.Sub(in.End) <= maxBreak && in.mayGrow(f.start)
+	if start.After(in.LastHarm) {
+		return false
+	}
+	if in.HarmsAll {
+		return in.Start.Sub(start) <= detect.OutageMargin
+	}
+	return has(in.Groups.Names, f.key.Subject)
 }
 
-// hasSubject reports whether an incident has had the problem of a finding before.
-func (in *live) hasSubject(f *finding) bool {
-	if f.scope == ScopeGroups {
-		_, found := slices.BinarySearch(in.Groups.Names, f.key.Subject)
-		return found
+// stopsAnew reports whether a group has resumed after an outage, and has then stopped by itself. The first polls after
+// an outage may still show commits from before it.
+func (p *pass) stopsAnew(f *finding, outage *live) bool {
+	if f.group == nil || f.cause != nil || !f.group.Stuck() {
+		return false
 	}
-	return in.problem(f.key.ProblemKey) != nil
+	return f.group.CommitsChanged.Sub(outage.LastHarm) > 2*p.settings.PollInterval
+}
+
+// comesBack reports whether the subject of a finding has had a problem in a recent incident.
+func (p *pass) comesBack(f *finding, in *live) bool {
+	if !p.mayContinue(in) || in.isCrowd() {
+		return false
+	}
+	// Replicas that catch up follow both a fault and planned work, and also a broker that was only a part of an outage.
+	if f.onlyJoins {
+		return slices.ContainsFunc(p.subjectsOf(f), in.hadNode)
+	}
+	// A crash does not continue planned work, and planned work does not continue a crash.
+	if f.scope == ScopeCluster && in.IsPlanned != p.isPlanned(f) {
+		return false
+	}
+	// What a larger problem explains has not come back by itself.
+	return !f.Part && p.sharesSubject(f, in)
+}
+
+func (p *pass) sharesSubject(f *finding, in *live) bool {
+	return slices.ContainsFunc(p.subjectsOf(f), func(subject string) bool { return has(in.Subjects, subject) })
+}
+
+func (in *live) hadNode(subject string) bool {
+	isBroker := func(id int32) bool { return fmt.Sprint("node ", id) == subject }
+	return slices.Contains(in.Subjects, subject) || slices.ContainsFunc(in.Brokers, isBroker)
+}
+
+// link notes the links of a member. A link to another incident shows that both are one.
+func (p *pass) link(m *member, f *finding) {
+	if f.scope != m.in.Scope || f.cause != nil {
+		return
+	}
+	for _, l := range p.linksOf(f) {
+		other := p.linked[l].current()
+		if other != nil && other != m.in {
+			p.merge(m.in, other)
+		}
+		// If they stay apart, new findings join the later one.
+		if other = other.current(); other == nil || m.in.Start.After(other.Start) {
+			p.linked[l] = m.in
+		}
+	}
+}
+
+// current returns the incident that has taken over this one, or else the incident itself. It may be nil.
+func (in *live) current() *live {
+	for in != nil && in.mergedInto != nil {
+		in = in.mergedInto
+	}
+	return in
+}
+
+// merge makes two incidents one. An incident with an alert keeps its ID, because the log has named it.
+func (p *pass) merge(a, b *live) {
+	if b.Start.Before(a.Start) {
+		a, b = b, a
+	}
+	if !a.mayGrow(b.Start) || len(a.Alerts) > 0 && len(b.Alerts) > 0 {
+		return
+	}
+	if len(b.Alerts) > 0 {
+		a, b = b, a
+	}
+	a.absorb(b)
+	a.Changed = p.now
+	p.live = slices.DeleteFunc(p.live, func(in *live) bool { return in == b })
+	for _, m := range p.members {
+		if m.in == b {
+			m.in = a
+			m.Incident = a.ID
+		}
+	}
+	p.change(saveNow)
+}
+
+// absorb takes over an incident without alerts. At least one of the two has a member.
+func (in *live) absorb(other *live) {
+	other.mergedInto = in
+	if other.Start.Before(in.Start) {
+		in.Start = other.Start
+		in.OrEarlier = other.OrEarlier
+		in.Gaps = other.Gaps
+	}
+	in.End = time.Time{}
+	in.EndedAfter = time.Time{}
+	in.FormerIDs = union(in.FormerIDs, append(other.FormerIDs, other.ID))
+	in.Problems = append(in.Problems, other.Problems...)
+	in.MoreProblems += other.MoreProblems
+	in.Brokers = union(in.Brokers, other.Brokers)
+	in.Groups.Names = union(in.Groups.Names, other.Groups.Names)
+	in.Topics.Names = union(in.Topics.Names, other.Topics.Names)
+	in.Owners = union(in.Owners, other.Owners)
+	in.Peaks.raise(other.Peaks)
+	in.Subjects = union(in.Subjects, other.Subjects)
+	in.HadFault = in.HadFault || other.HadFault
+	if other.LastHarm.After(in.LastHarm) {
+		in.LastHarm = other.LastHarm
+		in.Outage = cmp.Or(other.Outage, in.Outage)
+	}
+	for _, e := range other.Timeline {
+		// Both may have the same event.
+		if !slices.Contains(in.Timeline, e) {
+			in.add(e)
+		}
+	}
 }
 
 // open starts an incident.
@@ -97,9 +224,6 @@ func (p *pass) open(f *finding) *live {
 	in.Start = f.start
 	in.OrEarlier = f.OrEarlier && f.key.Later == ""
 	in.IsPlanned = true
-	if slices.ContainsFunc(p.live, func(other *live) bool { return other.Scope == ScopeCluster && other.End.IsZero() }) {
-		in.Baseline = p.counts
-	}
 	in.ID = p.newID(f.start)
 	p.live = append(p.live, in)
 	p.addEarlierEvents(in)
@@ -119,5 +243,5 @@ func (r *Record) hasID(id string) bool {
 	if slices.ContainsFunc(r.Tests, func(t recordedTest) bool { return t.Incident == id }) {
 		return true
 	}
-	return r.archive.find(id) != nil || slices.ContainsFunc(r.live, func(in *live) bool { return in.ID == id })
+	return r.archive.find(id) != nil || slices.ContainsFunc(r.live, func(in *live) bool { return in.hasID(id) })
 }

@@ -2,9 +2,10 @@
 // observes: nothing that decides may read it.
 //
 // An incident is an outage, or a problem outside one, from its start to its end. Each poll yields findings, which are
-// the problems worth recording (findings.go). A new finding joins a recent incident or starts one (grouping.go), and is
-// then a member of it until a poll no longer has it. Once nothing can join an incident any more, it moves to the
-// archive (archive.go).
+// the problems worth recording (findings.go). These include the effects of an outage on groups and topics (effects.go).
+// A new finding joins the incident that it has a link to, or starts one (links.go, grouping.go). It is then a member of
+// that incident until a poll no longer has it (members.go). One of an incident's problems is its headline (headline.go).
+// Once nothing can join an incident any more, it moves to the archive (archive.go).
 package incidents
 
 import (
@@ -17,9 +18,11 @@ import (
 type Summary struct {
 	// ID identifies the incident in the record of one cluster and instance. It begins with the start in UTC.
 	ID string `json:"id"`
-	// Title names the cause at its worst.
+	// Headline is the problem that `title`, `severity` and `outcome` are about.
+	Headline Headline `json:"headline"`
+	// Title says what was wrong, and counts the other problems.
 	Title string `json:"title"`
-	// Severity is the worst severity: `critical`, `warning` or `info`. Planned work is `info`.
+	// Severity is the worst severity of the headline's problem: `critical`, `warning` or `info`. Planned work is `info`.
 	Severity string `json:"severity"`
 	// IsPlanned is true for announced maintenance or orderly restarts that have caused no harm and no alert.
 	IsPlanned bool `json:"planned,omitempty"`
@@ -47,14 +50,44 @@ type Summary struct {
 	Alerts []Alert `json:"alerts,omitempty"`
 	// MoreAlerts is the number of alerts that are not listed.
 	MoreAlerts int `json:"more_alerts,omitempty"`
-	// Outcome names the alerts that have fired, or says why none has.
+	// Outcome names the alerts that have fired for the headline's problem, or says why none has.
 	Outcome string `json:"outcome"`
+}
+
+// Headline identifies one problem of an incident, and has its times.
+type Headline struct {
+	// Key identifies the problem. It is omitted if the title is about the whole incident, as for planned work.
+	Key cluster.ProblemKey `json:"key,omitzero"`
+	// State distinguishes the stages of a problem, such as `stuck` and `late` for a group. The values may change.
+	State string `json:"state,omitempty"`
+	// Start is when the problem first began.
+	Start time.Time `json:"start"`
+	// OrEarlier is true if the problem may have started before `start`.
+	OrEarlier bool `json:"or_earlier,omitempty"`
+	// End is when it was last found to be gone. It is omitted while the problem goes on.
+	End time.Time `json:"end,omitzero"`
+	// EndedAfter is set if evenkeel did not see the end. The problem has then ended between this time and `end`.
+	EndedAfter time.Time `json:"ended_after,omitzero"`
+	// Returns counts how often the problem came back after it had ended.
+	Returns int `json:"returns,omitempty"`
+}
+
+// Overlap is another incident that was going on at the same time.
+type Overlap struct {
+	// ID identifies the incident.
+	ID string `json:"id"`
+	// Title is its title.
+	Title string `json:"title"`
 }
 
 // Incident is an outage, or a problem outside one, from its start to its end.
 type Incident struct {
 	Summary
-	// Problems holds the problems of the incident, the worst first, with at most 20 of each kind.
+	// FormerIDs holds the IDs of incidents that turned out to be a part of this one. They lead here.
+	FormerIDs []string `json:"former_ids,omitempty"`
+	// AtTheSameTime holds up to ten incidents that overlap with this one, but have no link to it.
+	AtTheSameTime []Overlap `json:"at_the_same_time,omitempty"`
+	// Problems holds the problems of the incident, the headline's first, with at most 100 subjects of each kind.
 	Problems []*Problem `json:"problems"`
 	// MoreProblems is the number of problems that are not listed.
 	MoreProblems int `json:"more_problems,omitempty"`
@@ -64,7 +97,7 @@ type Incident struct {
 	Gaps []Gap `json:"gaps,omitempty"`
 }
 
-// Scope says what an incident is about. Only findings of the same scope share an incident.
+// Scope says what an incident is about. Except for effects, only findings of the same scope share an incident.
 type Scope string
 
 // The scopes. ScopeCluster includes the servers, and evenkeel itself.
@@ -86,13 +119,15 @@ type Names struct {
 	More int `json:"more,omitempty"`
 }
 
-// Peaks are the highest values during an incident. Each is omitted if it was zero or unknown. Partitions that an
-// older incident had made unhealthy do not count.
+// Peaks are the highest values during an incident. Each is omitted if it was zero or unknown. A partition
+// counts for the incident of the last problem that has affected it.
 type Peaks struct {
 	// OfflinePartitions counts the partitions without a leader.
 	OfflinePartitions int `json:"offline_partitions,omitempty"`
 	// UnderMinISRPartitions counts the partitions that rejected writes.
 	UnderMinISRPartitions int `json:"under_min_isr_partitions,omitempty"`
+	// UnreachablePartitions counts the partitions whose leader did not respond.
+	UnreachablePartitions int `json:"unreachable_partitions,omitempty"`
 	// UnderReplicatedPartitions counts the partitions that lacked a replica.
 	UnderReplicatedPartitions int `json:"under_replicated_partitions,omitempty"`
 	// LagMessages is the highest lag of any of the groups.
@@ -101,26 +136,29 @@ type Peaks struct {
 	LagSeconds float64 `json:"lag_seconds,omitempty"`
 }
 
-// Problem is a problem as it was at its worst.
+// Problem is one stage of a problem, as it was at its worst.
 type Problem struct {
-	// Key identifies the problem.
-	Key cluster.ProblemKey `json:"key"`
+	Headline
 	// Severity is the worst severity of the problem.
 	Severity string `json:"severity"`
-	// Title is what was wrong.
+	// Title is what was wrong for most of the time.
 	Title string `json:"title"`
+	// Current is what the last poll found. It is omitted once the problem has ended.
+	Current string `json:"current,omitempty"`
 	// Reason is why, as far as evenkeel knew.
 	Reason string `json:"reason,omitempty"`
+	// Outage is the title of the outage in which the problem of a group or topic began.
+	Outage string `json:"outage,omitempty"`
 	// Effects holds the effects, the most important first.
 	Effects []string `json:"effects,omitempty"`
-	// Start is when the problem first began.
-	Start time.Time `json:"start"`
-	// End is when it was last found to be gone. It is omitted while the problem goes on.
-	End time.Time `json:"end,omitzero"`
-	// EndedAfter is set if evenkeel did not see the end. The problem has then ended between this time and `end`.
-	EndedAfter time.Time `json:"ended_after,omitzero"`
-	// Returns counts how often the problem came back after it had ended.
-	Returns int `json:"returns,omitempty"`
+	// Peaks holds the highest values of this problem alone.
+	Peaks Peaks `json:"peaks,omitzero"`
+	// Brokers holds the IDs of the brokers that had the problem.
+	Brokers []int32 `json:"brokers,omitempty"`
+	// Owner is the owner of the problem's group or topic.
+	Owner string `json:"owner,omitempty"`
+	// Fired holds the names of the alerts that have fired for the problem.
+	Fired []string `json:"fired,omitempty"`
 	// Rule is the name of the [rule] that decided whether the problem alerts, `exempt` for a group, or `test`.
 	Rule cluster.AlertRule `json:"rule"`
 	// Alert is the alert that the rule was about.
@@ -164,6 +202,8 @@ type Entry struct {
 	Kind EntryKind `json:"kind"`
 	// Text is what happened.
 	Text string `json:"text"`
+	// Problem identifies the problem that the entry is about, if there is one.
+	Problem cluster.ProblemKey `json:"problem,omitzero"`
 	// Omitted is the number of entries that this one replaces.
 	Omitted int `json:"omitted,omitempty"`
 }

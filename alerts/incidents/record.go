@@ -38,8 +38,6 @@ type Record struct {
 	troubledSince map[string]time.Time
 	// events contains the events of the last day, the oldest first.
 	events []Event
-	// counts are the partitions of the whole cluster that the last poll found unhealthy.
-	counts Peaks
 	// hasPolled is false until this process has recorded a poll, and again after it has been suspended.
 	hasPolled bool
 	// saveAt is when the record should be saved, or zero if it has not changed.
@@ -96,8 +94,8 @@ type pass struct {
 	isFirstShard bool
 	// restarting contains the nodes that are down or catching up.
 	restarting []string
-	// waiting contains the groups that an outage has stopped.
-	waiting map[string]bool
+	// linked contains the incident that each link leads to.
+	linked map[link]*live
 	// isOvertaken contains the old findings whose problems describe a later failure.
 	isOvertaken map[findingKey]bool
 	// isBlind contains the incidents with a member that the poll could not check.
@@ -120,7 +118,7 @@ func (r *Record) Observe(s *cluster.Snapshot, isFirstShard bool) []Notification 
 		now:          s.Finished,
 		isFirstShard: isFirstShard,
 		restarting:   restartingNodes(s),
-		waiting:      map[string]bool{},
+		linked:       map[link]*live{},
 		isOvertaken:  map[findingKey]bool{},
 		isBlind:      map[*live]bool{},
 	}
@@ -230,6 +228,13 @@ func (r *Record) Abandon(now time.Time, why string) {
 		if in.End.IsZero() {
 			in.End = now
 			in.EndedAfter = r.LastPoll
+		}
+		for _, p := range in.Problems {
+			if p.End.IsZero() {
+				p.End = now
+				p.EndedAfter = r.LastPoll
+				p.Current = ""
+			}
 		}
 		// A bug may have left it half updated.
 		if len(in.Problems) > 0 {

@@ -19,7 +19,7 @@ func TestSearchMatchesWholeWords(t *testing.T) {
 			Peaks:    Peaks{UnderMinISRPartitions: 7, LagMessages: 4321},
 			Alerts:   []Alert{{Name: "KafkaUnderMinISR"}},
 		},
-		Problems: []*Problem{{Reason: "it refuses connections", Effects: []string{"offline: orders-31"}, Start: start.Add(time.Hour)}},
+		Problems: []*Problem{{Reason: "it refuses connections", Effects: []string{"offline: orders-31"}, Headline: Headline{Start: start.Add(time.Hour)}}},
 		Timeline: []Entry{{Text: "Broker 7 has joined"}},
 	}
 	found := []string{

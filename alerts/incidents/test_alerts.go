@@ -96,15 +96,12 @@ func (t *recordedTest) describe() *Incident {
 		in.Owners = []string{t.Alert.Owner}
 	}
 	in.Problems = []*Problem{{
-		Key:        cluster.ProblemKey{Kind: "test", Subject: t.Test.ID},
-		Severity:   in.Severity,
-		Title:      in.Title,
-		Start:      in.Start,
-		End:        in.End,
-		EndedAfter: in.EndedAfter,
-		Rule:       ruleTest,
-		Alert:      t.Alert.Name,
-		Decision:   in.Outcome,
+		Headline: Headline{Key: cluster.ProblemKey{Kind: "test", Subject: t.Test.ID}, Start: in.Start, End: in.End, EndedAfter: in.EndedAfter},
+		Severity: in.Severity,
+		Title:    in.Title,
+		Rule:     ruleTest,
+		Alert:    t.Alert.Name,
+		Decision: in.Outcome,
 	}}
 	in.Timeline = []Entry{{At: t.Alert.Fired, Kind: EntryAlert, Text: t.Alert.Label() + " fired with severity " + t.Alert.Severity}}
 	if !t.Ended.IsZero() {

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/evenkeel/evenkeel/alerts/alert"
@@ -15,19 +16,30 @@ const stateInOutage = "in outage"
 // attributeToOutages names the outage as the cause of the groups that began to fail during it. Only strict groups keep
 // their alerts. The alert delay of the others begins when the outage ends.
 func attributeToOutages(d *detect.Detector) {
+	stopped := map[string]*detect.Finding{}
 	for _, p := range d.Problems {
 		// A loss of messages needs its own action, whatever has stopped the group.
 		isStopped := p.State == stateStuck || p.State == stateLate || p.Alert == alert.MembersMissing.Name
-		if p.Key.Kind != cluster.KindGroup || !isStopped {
-			continue
+		if p.Key.Kind == cluster.KindGroup && isStopped {
+			stopped[p.Key.Subject] = p
 		}
-		g := cluster.JudgedGroup(d.Snapshot, p.Key.Subject)
-		for _, o := range slices.Backward(d.Impacts.Groups[p.Key.Subject]) {
+	}
+	for _, name := range slices.Sorted(maps.Keys(d.Impacts.Groups)) {
+		g := cluster.JudgedGroup(d.Snapshot, name)
+		p := stopped[name]
+		for _, o := range slices.Backward(d.Impacts.Groups[name]) {
 			cause := alertingCause(d, o)
-			if cause != nil && g != nil && d.MayReplace(o.Alert.Name, p) && !failsByItself(d, g, o) {
-				explain(o, p, g, cause)
-				break
+			if cause == nil || g == nil || failsByItself(d, g, o) {
+				continue
 			}
+			if p != nil && !d.MayReplace(o.Alert.Name, p) {
+				continue
+			}
+			cause.WaitingGroups = append(cause.WaitingGroups, name)
+			if p != nil {
+				explain(o, p, g, cause)
+			}
+			break
 		}
 	}
 }

@@ -1,0 +1,179 @@
+package incidents
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/alerts/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// An incident lists maxStages of a problem for maxListed subjects of each kind. Its timeline follows maxFollowed groups or
+// topics.
+const (
+	maxListed   = 100
+	maxFollowed = 5
+	maxStages   = 20
+)
+
+// problem returns a stage of a problem, or nil.
+func (in *live) problem(key cluster.ProblemKey, stage string) *Problem {
+	var found *Problem
+	for _, known := range in.Problems {
+		if known.Key != key || known.State != stage {
+			continue
+		}
+		// After a merge, there may also be one that has ended.
+		if known.End.IsZero() {
+			return known
+		}
+		found = known
+	}
+	return found
+}
+
+// begin adds the stage of a finding to the incident of its member, or reopens it.
+func (p *pass) begin(m *member, f *finding, start time.Time) {
+	in := m.in
+	m.Stage = f.stage
+	m.textSince = p.now
+	if m.known = in.problem(f.key.ProblemKey, f.stage); m.known != nil {
+		if !m.known.End.IsZero() {
+			m.known.Returns++
+		}
+		m.known.End = time.Time{}
+		m.known.EndedAfter = time.Time{}
+		return
+	}
+	added := &Problem{Outage: shorten(f.outage), Owner: p.ownerOf(f.Key)}
+	added.Headline = Headline{Key: f.key.ProblemKey, State: f.stage, Start: start}
+	added.OrEarlier = f.OrEarlier && f.key.Later == "" && start.Equal(f.start)
+	listed := in.listedSubjects(f.key.Kind)
+	if len(listed) < maxListed || listed[f.key.ProblemKey] {
+		m.known = added
+		in.Problems = append(in.Problems, added)
+		in.limitStages(f.key.ProblemKey)
+	} else if start.Equal(f.start) {
+		in.MoreProblems++
+	}
+	in.addSubjects(added)
+	if start.Before(in.Start) && f.outage == "" {
+		in.Start = start
+		in.OrEarlier = added.OrEarlier
+	}
+}
+
+// limitStages drops the oldest stage of a problem that has too many, if possible one without an alert.
+func (in *live) limitStages(key cluster.ProblemKey) {
+	ended := slices.DeleteFunc(slices.Clone(in.Problems), func(p *Problem) bool { return p.Key != key || p.End.IsZero() })
+	if len(ended) < maxStages {
+		return
+	}
+	dropped := slices.MinFunc(ended, func(a, b *Problem) int { return trueFirst(!a.hasAlerted(), !b.hasAlerted()) })
+	in.Problems = slices.DeleteFunc(in.Problems, func(p *Problem) bool { return p == dropped })
+	in.MoreProblems++
+}
+
+func (in *live) listedSubjects(kind cluster.ProblemKind) map[cluster.ProblemKey]bool {
+	listed := map[cluster.ProblemKey]bool{}
+	for _, known := range in.Problems {
+		if known.Key.Kind == kind {
+			listed[known.Key] = true
+		}
+	}
+	return listed
+}
+
+func (p *pass) ownerOf(key cluster.ProblemKey) string {
+	switch subjectOf(key) {
+	case cluster.SubjectGroup:
+		return p.s.Owners.Groups[key.Subject]
+	case cluster.SubjectTopic:
+		return p.s.Owners.Topics[key.Subject]
+	default:
+		return ""
+	}
+}
+
+// keepTexts keeps the worst effects of a problem, and the title that has been true for most of its time. These may be
+// from different polls: a broker that was down is only unreachable while it starts, but may have more effects then.
+func (p *pass) keepTexts(m *member, f *finding) {
+	known := m.known
+	isNew := known.Title == ""
+	if !isNew && !f.Observed {
+		return
+	}
+	if text := f.WithSteadyTexts().Text; text != m.text {
+		m.text = text
+		m.textSince = p.now
+	}
+	isWorse := isNew || f.Severity < known.severity()
+	if !isWorse && f.Severity == known.severity() {
+		isWorse = cmp.Or(comparePeaks(f.peaks, known.Peaks), cmp.Compare(f.Size, cmp.Or(m.size, f.Size))) > 0
+	}
+	m.size = max(m.size, f.Size)
+	isUsual := m.text == m.usualText
+	becomesUsual := !isUsual && p.now.Sub(m.textSince) >= m.textSince.Sub(known.Start)
+	isUsualAtWorst := isUsual && isWorse
+	if isNew || becomesUsual || isUsualAtWorst {
+		m.usualText = m.text
+		known.Title = shorten(f.Text)
+		known.Reason = shorten(f.Reason)
+		p.change(savePeaks)
+	}
+	if isWorse {
+		known.Severity = f.Severity.String()
+		known.Effects = nil
+		for _, e := range f.Effects {
+			known.Effects = append(known.Effects, shorten(e.String()))
+		}
+		p.change(savePeaks)
+	}
+	known.Current = shorten(f.Text)
+	known.Peaks.raise(f.peaks)
+	known.Brokers = union(known.Brokers, f.Brokers)
+}
+
+// keepDecision keeps the decision that says most. An alert that has fired counts first, and then one that has covered
+// the problem.
+func (p *pass) keepDecision(known *Problem, f *finding) {
+	for _, a := range f.alerts {
+		if !p.now.Before(a.Fires) && !slices.Contains(known.Fired, a.Name) {
+			known.Fired = append(slices.Clone(known.Fired), a.Name)
+		}
+	}
+	rule := f.Decision.Rule
+	name := f.Decision.Alert
+	exemption := ""
+	switch {
+	case f.hasFired(p.now):
+		rule = cluster.RuleFiring
+		name = f.alerts[slices.IndexFunc(f.alerts, func(a cluster.AlertState) bool { return !p.now.Before(a.Fires) })].Name
+	case len(f.alerts) > 0:
+		rule = cluster.RulePending
+		name = f.alerts[0].Name
+	case f.group != nil && f.group.Exemption != "":
+		rule = ruleExempt
+		exemption = shorten(f.group.Exemption)
+	}
+	isCoveredByFired := known.Rule == cluster.RuleCovered && (known.HasFired || p.hasFired(known.Alert))
+	known.HasFired = isCoveredByFired || known.Rule == cluster.RuleFiring
+	switch {
+	case known.Rule == cluster.RuleFiring, rule == known.Rule && name == known.Alert:
+		return
+	case isCoveredByFired && rule != cluster.RuleFiring:
+		return
+	// A broker that was down is unreachable while it starts.
+	case rule == cluster.RulePending && known.Rule == rule && alert.Importance(known.Alert) < alert.Importance(name):
+		return
+	// A problem that is only information at its end was worth recording for another reason.
+	case known.Rule != "" && (rule == cluster.RuleInformation || rule == cluster.RuleExpected && known.Rule != cluster.RuleInformation):
+		return
+	}
+	known.Rule = rule
+	known.Alert = name
+	known.HasFired = rule == cluster.RuleFiring
+	known.Exemption = exemption
+	p.change(saveTimeline)
+}
