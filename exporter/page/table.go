@@ -16,6 +16,63 @@ const rowsPerPage = 100
 type column[T any] struct {
 	key     string // in the address: ?sort=KEY, or -KEY for the reverse order
 	compare func(a, b *T) int
+	// isDescending is true if compare puts the largest value first.
+	isDescending bool
+	// isUnknown may be nil. Rows without a value are last in both directions.
+	isUnknown func(*T) bool
+}
+
+// byName sorts from A to Z. An empty name is unknown.
+func byName[T any](key string, name func(*T) string) column[T] {
+	return column[T]{
+		key:       key,
+		compare:   func(a, b *T) int { return compareNames(name(a), name(b)) },
+		isUnknown: func(row *T) bool { return name(row) == "" },
+	}
+}
+
+// byID sorts the lowest number first. Nil is unknown.
+func byID[T any, N cmp.Ordered](key string, id func(*T) *N) column[T] {
+	return column[T]{
+		key:       key,
+		compare:   func(a, b *T) int { return cmp.Compare(*id(a), *id(b)) },
+		isUnknown: func(row *T) bool { return id(row) == nil },
+	}
+}
+
+// byAmount sorts the largest number first. Nil is unknown.
+func byAmount[T any, N cmp.Ordered](key string, amount func(*T) *N) column[T] {
+	c := byID(key, amount)
+	c.compare = func(a, b *T) int { return cmp.Compare(*amount(b), *amount(a)) }
+	c.isDescending = true
+	return c
+}
+
+// sort sorts rows in place. Equal rows keep their order.
+func (c column[T]) sort(rows []T, reverse bool) {
+	var known, unknown []*T
+	unsorted := slices.Clone(rows)
+	for i := range unsorted {
+		if row := &unsorted[i]; c.isUnknown != nil && c.isUnknown(row) {
+			unknown = append(unknown, row)
+		} else {
+			known = append(known, row)
+		}
+	}
+	slices.SortStableFunc(known, func(a, b *T) int {
+		if reverse {
+			a, b = b, a
+		}
+		return c.compare(a, b)
+	})
+	for i, row := range append(known, unknown...) {
+		rows[i] = *row
+	}
+}
+
+// compareNames sorts from A to Z. Case only decides between names that are otherwise equal.
+func compareNames(a, b string) int {
+	return cmp.Or(strings.Compare(strings.ToLower(a), strings.ToLower(b)), strings.Compare(a, b))
 }
 
 // tableState is the part of a table that the address contains: ?q=TEXT&show=FILTER&sort=KEY&page=N.
@@ -29,6 +86,8 @@ type tableState struct {
 	Previous string
 
 	address url.Values
+	// order is the direction of the column that sorts the table.
+	order string
 }
 
 // selectRows returns the rows that the address selects, in its order. Text returns the texts
@@ -38,6 +97,17 @@ func selectRows[T any](r *http.Request, rows []T, text func(*T) string, show fun
 	query := strings.ToLower(strings.TrimSpace(r.URL.Query().Get("q")))
 	matches := func(row *T) bool { return query == "" || strings.Contains(strings.ToLower(text(row)), query) }
 	return selectMatches(r, rows, matches, show, columns...)
+}
+
+// searchBrokers returns the search of the Brokers page. A number is an ID or a port, because almost every address
+// contains any digit.
+func searchBrokers(query string) func(*brokerRow) bool {
+	query = strings.ToLower(strings.TrimSpace(query))
+	number := strings.TrimPrefix(query, "broker ")
+	if id, err := strconv.Atoi(number); err == nil {
+		return func(b *brokerRow) bool { return int(b.ID) == id || strings.HasSuffix(b.Address, ":"+query) }
+	}
+	return func(b *brokerRow) bool { return strings.Contains(strings.ToLower(b.Address+" "+b.Rack), query) }
 }
 
 // selectMatches is like selectRows for a table with its own kind of search.
@@ -53,12 +123,11 @@ func selectMatches[T any](r *http.Request, rows []T, matches, show func(*T) bool
 	}
 	key, reverse := strings.CutPrefix(t.Sort, "-")
 	if i := slices.IndexFunc(columns, func(c column[T]) bool { return c.key == key }); i >= 0 {
-		slices.SortStableFunc(found, func(a, b T) int {
-			if reverse {
-				a, b = b, a
-			}
-			return columns[i].compare(&a, &b)
-		})
+		columns[i].sort(found, reverse)
+		t.order = "ascending"
+		if columns[i].isDescending != reverse {
+			t.order = "descending"
+		}
 	}
 	t.Found = len(found)
 	page, _ := strconv.Atoi(address.Get("page")) // the first one if it is missing or invalid
@@ -123,10 +192,10 @@ func (t *tableState) Column(key, title, class string) Column {
 	switch t.Sort {
 	case key:
 		c.Address = t.with("sort", "-"+key)
-		c.Order = "descending"
+		c.Order = t.order
 	case "-" + key:
 		c.Address = t.with("sort", "")
-		c.Order = "ascending"
+		c.Order = t.order
 	}
 	return c
 }

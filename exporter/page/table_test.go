@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"strings"
 	"testing"
 )
 
@@ -18,8 +17,8 @@ func TestSelectRows(t *testing.T) {
 	names := func(target string) string {
 		selected, table := selectRows(httptest.NewRequest(http.MethodGet, target, nil), rows,
 			func(r *testRow) string { return r.name }, func(r *testRow) bool { return r.lag != nil },
-			column[testRow]{"name", func(a, b *testRow) int { return strings.Compare(a.name, b.name) }},
-			column[testRow]{"lag", func(a, b *testRow) int { return largestFirst(a.lag, b.lag) }})
+			byName("name", func(row *testRow) string { return row.name }),
+			byAmount("lag", func(row *testRow) *int { return row.lag }))
 		text := fmt.Sprint(table.Found)
 		for _, r := range selected {
 			text += " " + r.name
@@ -33,7 +32,9 @@ func TestSelectRows(t *testing.T) {
 		"/?q=nothing":               "0",
 		"/?show=bad":                "2 Orders payments",
 		"/?sort=lag":                "3 payments Orders billing", // unknown values are last
-		"/?sort=-name":              "3 payments billing Orders",
+		"/?sort=-name":              "3 payments Orders billing",
+		"/?sort=name":               "3 billing Orders payments",
+		"/?sort=-lag":               "3 Orders payments billing",
 		"/?sort=missing&page=x":     "3 Orders billing payments",
 		"/?page=99":                 "3 Orders billing payments",
 		"/?page=-1&q=pay&sort=name": "1 payments",
@@ -47,7 +48,8 @@ func TestSelectRows(t *testing.T) {
 func TestTableAddresses(t *testing.T) {
 	rows := make([]int, 2*rowsPerPage+1)
 	get := func(target string) *tableState {
-		_, table := selectRows(httptest.NewRequest(http.MethodGet, target, nil), rows, func(*int) string { return "a&b" }, func(*int) bool { return true })
+		_, table := selectRows(httptest.NewRequest(http.MethodGet, target, nil), rows, func(*int) string { return "a&b" }, func(*int) bool { return true },
+			byAmount("lag", func(n *int) *int { return n }), byID("id", func(n *int) *int { return n }))
 		return table
 	}
 	first := get("/?q=a%26b&sort=lag&other=x")
@@ -59,6 +61,10 @@ func TestTableAddresses(t *testing.T) {
 		{get("/?group=g&topic=t&q=a&before=x&page=2").Kept().Encode(), "group=g&topic=t"},
 		{first.Column("lag", "Lag", "").Address, "?q=a%26b&sort=-lag"},
 		{first.Column("lag", "Lag", "").Order, "descending"},
+		{first.Column("id", "ID", "").Order, "none"},
+		{get("/?sort=-lag").Column("lag", "Lag", "").Order, "ascending"},
+		{get("/?sort=id").Column("id", "ID", "").Order, "ascending"},
+		{get("/?sort=-id").Column("id", "ID", "").Order, "descending"},
 		{first.Column("name", "Name", "").Address, "?q=a%26b&sort=name"},
 		{first.Filter("bad", "Bad").Address, "?q=a%26b&show=bad&sort=lag"},
 		{last.Next, ""},
@@ -68,6 +74,34 @@ func TestTableAddresses(t *testing.T) {
 	} {
 		if tt.got != tt.want {
 			t.Errorf("%s, want %s", tt.got, tt.want)
+		}
+	}
+}
+
+func TestSearchBrokers(t *testing.T) {
+	rows := make([]brokerRow, 3)
+	for i, id := range []int32{1, 2, 12} {
+		rows[i].ID = id
+		rows[i].Address = fmt.Sprintf("10.0.2.%d:%d", id, 9092+i)
+		rows[i].Rack = fmt.Sprint("Zone-", i)
+	}
+	for query, want := range map[string]string{
+		"":            "[1 2 12]",
+		"2":           "[2]",
+		" Broker 12 ": "[12]",
+		"9093":        "[2]",
+		"broker 9093": "[]",
+		"10.0.2.1":    "[1 12]",
+		"zone-2":      "[12]",
+	} {
+		var found []int32
+		for i := range rows {
+			if searchBrokers(query)(&rows[i]) {
+				found = append(found, rows[i].ID)
+			}
+		}
+		if got := fmt.Sprint(found); got != want {
+			t.Errorf("%q finds %s, want %s", query, got, want)
 		}
 	}
 }
