@@ -45,8 +45,8 @@ func expectRemovedCluster(t *testing.T, e *Exporter, id string) {
 	const note = "no longer in the configuration"
 	expect(t, e, "/api/v1/clusters/a/incidents", id)
 	expect(t, e, "/api/v1/clusters/a/incidents/"+id, `"timeline"`)
-	expect(t, e, "/clusters/a/history", id, note, "!Incomplete polls", "!not polled yet", "!/brokers")
-	expect(t, e, "/clusters/a/history/"+id, "Timeline", note)
+	expect(t, e, "/clusters/a/history", id, note, "!Incomplete polls", "!not polled yet", "!/brokers", `!class="ongoing"`, "!so far")
+	expect(t, e, "/clusters/a/history/"+id, "Timeline", note, "(end unknown)", "<dt>Ended</dt><dd>unknown", "!not over yet")
 	expect(t, e, "/clusters/b/history", "!"+note, "incomplete polls")
 	for _, path := range []string{"/clusters/a", "/clusters/a/brokers/1"} {
 		_, text := fetch(t, e, "GET", path)

@@ -23,6 +23,15 @@
     if (focus >= 0) fresh.querySelectorAll(focusable)[focus]?.focus({ preventScroll: true });
   }
 
+  // showUnknown withdraws the status in the title and the header. The next refresh that succeeds restores it.
+  function showUnknown() {
+    document.title = 'unknown · ' + document.querySelector('h1').textContent;
+    const health = document.getElementById('health');
+    if (!health) return;
+    health.className = 'health unknown';
+    health.textContent = 'unknown';
+  }
+
   let lost = null; // since when evenkeel does not respond
   async function refresh() {
     const address = location.href;
@@ -31,19 +40,23 @@
       if (response.status >= 500) throw new Error(response.statusText);
       const page = new DOMParser().parseFromString(await response.text(), 'text/html');
       if (address !== location.href) return; // the search has changed meanwhile
+      // A proxy may answer in evenkeel's place, for example with a login form.
+      if (!page.getElementById('connection')) throw new Error('not a page of evenkeel');
       document.title = page.title;
-      if (ids(document) === ids(page)) {
-        for (const e of live(page)) replace(document.getElementById(e.id), document.importNode(e, true));
-      } else {
+      if (ids(document) !== ids(page)) {
         document.querySelector('main').replaceWith(document.importNode(page.querySelector('main'), true));
+      }
+      for (const e of live(page)) {
+        const old = document.getElementById(e.id);
+        if (old) replace(old, document.importNode(e, true));
       }
       lost = null;
     } catch {
       lost = lost || new Date();
-      if (!document.title.startsWith('?')) document.title = '? ' + document.title;
+      showUnknown();
     }
     document.body.classList.toggle('lost', lost !== null);
-    const text = lost ? 'evenkeel has not responded since ' + lost.toISOString().slice(11, 19) + ' UTC. The data below is stale.' : '';
+    const text = lost ? 'Status unknown: evenkeel has not responded since ' + lost.toISOString().slice(11, 19) + ' UTC. The data below is stale.' : '';
     const connection = document.getElementById('connection');
     if (connection.textContent !== text) connection.textContent = text;
   }

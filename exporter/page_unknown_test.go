@@ -1,0 +1,91 @@
+package exporter
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/alerts/problems"
+	"github.com/evenkeel/evenkeel/collectors/analysis"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/test/util/clustertest"
+	"github.com/evenkeel/evenkeel/test/util/snapshottest"
+)
+
+// blindPoll returns a poll in which no broker has responded.
+func blindPoll(carried ...cluster.Problem) analysis.Result {
+	err := errors.New("no broker answers")
+	return analysis.Result{Snapshot: &cluster.Snapshot{
+		Cluster:       "a",
+		Finished:      time.Now(),
+		Registrations: cluster.FailedResult[map[int32]*cluster.Registration](err),
+		Metadata:      cluster.FailedResult[*cluster.TopicMetadata](err),
+		Groups:        cluster.FailedResult[*cluster.Groups](err),
+		Outcomes:      map[cluster.Source]cluster.Outcome{cluster.SourcePartitions: {Err: err}, cluster.SourceGroups: {Err: err}},
+		Problems:      carried,
+		Risks:         []cluster.Risk{{Title: "a check by cached configs"}},
+	}}
+}
+
+func TestPageCallsNothingAbsentThatIsUnknown(t *testing.T) {
+	e := newExporter(t, oneCluster, Options{})
+	expectUnknown := func(paths ...string) {
+		t.Helper()
+		for _, path := range paths {
+			expect(t, e, "/clusters/a/"+path, "Unknown: no broker answers.", "!Nothing found", "!There is no")
+		}
+	}
+	e.watchers[0].Handle(blindPoll())
+	expectUnknown("brokers", "brokers/7", "topics", "topics/new", "groups", "groups/new")
+	expect(t, e, "/", "Risks unknown", "!No lasting risks", "!all 0")
+	expect(t, e, "/clusters/a/risks", "no broker has responded", "!not found")
+
+	s := clustertest.OnePartition(time.Since(clustertest.T0), "up up up")
+	s.Groups = cluster.NewResult(&cluster.Groups{})
+	s.Risks = blindPoll().Snapshot.Risks
+	e.watchers[0].Handle(analysis.Result{Snapshot: s})
+	for _, path := range []string{"brokers/7", "topics/new", "groups/new"} {
+		expect(t, e, "/clusters/a/"+path, "There is no")
+	}
+	expect(t, e, "/clusters/a/groups", "Nothing found")
+	expect(t, e, "/", "No lasting risks found")
+
+	// The last known values do not show what has been created since.
+	e.watchers[0].Handle(blindPoll())
+	expectUnknown("topics/new", "groups/new")
+}
+
+func TestPageMarksWhatIsCarriedOver(t *testing.T) {
+	e := newExporter(t, oneCluster, Options{})
+	e.watchers[0].Handle(analysis.Result{Snapshot: snapshottest.Groups(snapshottest.Group("g", cluster.StatusOK, snapshottest.Committed(1)))})
+	const readers = `aria-label="Table of consumer groups"><table class="old">`
+	expect(t, e, "/clusters/a/topics/t", "groups/g", "!"+readers)
+	e.watchers[0].Handle(blindPoll(
+		cluster.Problem{Key: cluster.BrokerKey(1), Severity: cluster.SeverityWarning, Text: "An old fault"},
+		cluster.Problem{Key: cluster.KeyReassignment, Severity: cluster.SeverityInfo, Text: "A move"},
+	))
+	expect(t, e, "/", `A move <span class="dim">(not checked in the last poll)`)
+	expect(t, e, "/clusters/a/topics/t", readers, "UTC: no broker answers.", "!UTC: An old fault")
+}
+
+func TestPageDatesRestartAnswers(t *testing.T) {
+	e := newExporter(t, oneCluster, Options{})
+	publishPoll(e.watchers[0], &problems.Tracker{}, time.Now(), false, 1, 1, 2)
+	healthy := e.watchers[0].LastComplete()
+	publish := func(oldest time.Time, isOutdated bool) {
+		s := new(*healthy)
+		s.OldestConfigs = oldest
+		s.HasOutdatedConfigs = isOutdated
+		e.watchers[0].Handle(analysis.Result{Snapshot: s})
+	}
+	publish(time.Time{}, false)
+	expect(t, e, "/", ">yes<", "!configs from")
+	read := time.Now().Add(-3 * time.Minute).UTC()
+	publish(read, false)
+	for _, path := range []string{"/", "/clusters/a/brokers", "/clusters/a/brokers/1"} {
+		expect(t, e, path, "yes, by configs from "+read.Format("15:04"), "!>yes<")
+	}
+	expect(t, e, "/clusters/a/risks", "Based on topic configs from "+read.Format("15:04"))
+	publish(read, true)
+	expect(t, e, "/clusters/a/brokers", "could not be read again", "!>yes")
+}
