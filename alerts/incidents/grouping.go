@@ -124,8 +124,20 @@ func (p *pass) comesBack(f *finding, in *live) bool {
 	if f.scope == ScopeCluster && in.IsPlanned != p.isPlanned(f) {
 		return false
 	}
+	// An incident that other brokers have kept going is not recent for this one.
+	if len(f.Brokers) > 0 && !slices.ContainsFunc(in.Problems, func(known *Problem) bool { return p.mayBeRecentFor(f, known) }) {
+		return false
+	}
 	// What a larger problem explains has not come back by itself.
 	return !f.Part && p.sharesSubject(f, in)
+}
+
+// mayBeRecentFor reports whether a problem has lasted until recently, and is not only about other brokers than a finding.
+func (p *pass) mayBeRecentFor(f *finding, known *Problem) bool {
+	if !known.End.IsZero() && p.now.Sub(known.End) > maxPause {
+		return false
+	}
+	return len(known.Brokers) == 0 || slices.ContainsFunc(f.Brokers, func(id int32) bool { return slices.Contains(known.Brokers, id) })
 }
 
 func (p *pass) sharesSubject(f *finding, in *live) bool {
