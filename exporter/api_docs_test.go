@@ -32,7 +32,7 @@ func TestAPIPageListsRoutes(t *testing.T) {
 	e := newExporter(t, twoClusters, Options{})
 	var served []string
 	for pattern := range e.routes() {
-		if e.page.Routes()[pattern] == nil || strings.Contains(pattern, "/runbooks/") {
+		if e.page.Routes()[pattern] == nil || strings.Contains(pattern, "/runbooks/{") {
 			served = append(served, strings.NewReplacer("{name}", "NAME", "{group...}", "GROUP", "{id}", "ID").Replace(pattern))
 		}
 	}

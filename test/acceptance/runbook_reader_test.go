@@ -92,6 +92,8 @@ func (r runbookReader) inSubtest(t *testing.T) *runbookReader {
 	return &r
 }
 
+var runbookChoice = regexp.MustCompile(`href="\.\.(/runbooks/[^"]+problem=[^"]+)"`)
+
 // command returns the first command of a runbook that contains a text, as the page prints it and with the values.
 func (r *runbookReader) command(alert, text string) string {
 	r.t.Helper()
@@ -102,6 +104,11 @@ func (r *runbookReader) command(alert, text string) string {
 	}
 	page, err := r.evenkeel.get("/runbooks/" + alert + "?cluster=prod")
 	must(r.t, err)
+	// The reader chooses the worst problem.
+	if choice := runbookChoice.FindStringSubmatch(page); choice != nil {
+		page, err = r.evenkeel.get(html.UnescapeString(choice[1]))
+		must(r.t, err)
+	}
 	// The problems above the runbook have commands of their own.
 	_, page, _ = strings.Cut(page, ">"+alert+"</h1>")
 	page, _, _ = strings.Cut(page, "</article>")
