@@ -126,6 +126,10 @@ func (p *pass) keepTexts(m *member, f *finding) {
 		known.Severity = f.Severity.String()
 		known.Effects = nil
 		for _, e := range f.Effects {
+			// A text cannot be filtered by owner. The incident has its own list of the groups.
+			if e.Of == cluster.AffectedGroups {
+				e.Names = nil
+			}
 			known.Effects = append(known.Effects, shorten(e.String()))
 		}
 		p.change(savePeaks)

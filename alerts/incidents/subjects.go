@@ -34,7 +34,7 @@ func (s *Summary) namesOf(key cluster.ProblemKey) *Names {
 }
 
 // isOwn reports whether a problem is one of the subject that a filter selects.
-func (f *Filter) isOwn(in *Incident, p *Problem) bool {
+func (f *Filter) isOwn(p *Problem) bool {
 	switch {
 	case f.Problem != "":
 		return p.Key.String() == f.Problem
@@ -42,43 +42,36 @@ func (f *Filter) isOwn(in *Incident, p *Problem) bool {
 		return p.isOf(cluster.SubjectGroup, f.Group)
 	case f.Topic != "":
 		return p.isOf(cluster.SubjectTopic, f.Topic)
-	case f.Broker != nil:
-		return slices.Contains(p.Brokers, *f.Broker) || p.isOf(cluster.SubjectBroker, strconv.Itoa(int(*f.Broker)))
-	case in.namesOf(p.Key) == nil:
-		// The faults of the cluster concern all owners.
-		return true
 	default:
-		// 0.10.0 has recorded the owners of alerts, but not those of problems.
-		return p.Owner == f.Owner || slices.ContainsFunc(in.Alerts, func(a Alert) bool { return a.Owner == f.Owner && p.hasAlert(a) })
+		return slices.Contains(p.Brokers, *f.Broker) || p.isOf(cluster.SubjectBroker, strconv.Itoa(int(*f.Broker)))
 	}
 }
 
-// narrow returns an incident as the subject of a filter sees it: with its own problems, times, peaks and alerts. If the
-// incident only has the name of the subject, because it lists too many problems already, it stays whole.
+// narrow returns an incident as the owner and the subject of a filter see it: with their own problems, times, peaks and
+// alerts. If the incident only has the name of the subject, because it lists too many problems already, it stays whole.
 func (f *Filter) narrow(in *Incident) *Incident {
+	in = f.narrowToOwner(in)
 	hasSubject := f.Broker != nil || cmp.Or(f.Problem, f.Group, f.Topic) != ""
-	if in.Scope == scopeTest || !hasSubject && f.Owner == "" {
+	if in.Scope == scopeTest || !hasSubject {
 		return in
 	}
-	own := slices.DeleteFunc(slices.Clone(in.Problems), func(p *Problem) bool { return !f.isOwn(in, p) })
+	own := slices.DeleteFunc(slices.Clone(in.Problems), func(p *Problem) bool { return !f.isOwn(p) })
 	if len(own) == 0 {
 		return in
 	}
 	out := *in
 	out.keepOnly(own)
-	// An owner has the same view of the cluster's faults as everybody else.
-	if !hasSubject && in.Scope != ScopeGroups && in.Scope != ScopeTopics {
-		out.Peaks.raise(in.Peaks.withoutLag())
-		if in.Headline.Key == (cluster.ProblemKey{}) {
-			return &out
-		}
-	}
-	slices.SortStableFunc(out.Problems, func(a, b *Problem) int { return cmp.Or(byOpen(a, b), compareProblems(a, b)) })
-	out.describeFirstProblem()
+	out.describeOwnProblems()
 	return &out
 }
 
-// keepOnly reduces an incident to some of its problems.
+// describeOwnProblems gives a narrowed incident its headline. What is ongoing comes first.
+func (in *Incident) describeOwnProblems() {
+	slices.SortStableFunc(in.Problems, func(a, b *Problem) int { return cmp.Or(byOpen(a, b), compareProblems(a, b)) })
+	in.describeFirstProblem()
+}
+
+// keepOnly reduces an incident to some of its problems. Without any, it keeps its times.
 func (in *Incident) keepOnly(own []*Problem) {
 	in.Problems = own
 	in.MoreProblems = 0
@@ -94,6 +87,9 @@ func (in *Incident) keepOnly(own []*Problem) {
 	for _, p := range own {
 		in.addSubjects(p)
 		in.Peaks.raise(p.Peaks)
+	}
+	if len(own) == 0 {
+		return
 	}
 	first := slices.MinFunc(own, func(a, b *Problem) int { return a.Start.Compare(b.Start) })
 	in.Start = first.Start

@@ -103,7 +103,7 @@ func (t *recordedTest) describe() *Incident {
 		Alert:    t.Alert.Name,
 		Decision: in.Outcome,
 	}}
-	in.Timeline = []Entry{{At: t.Alert.Fired, Kind: EntryAlert, Text: t.Alert.Label() + " fired with severity " + t.Alert.Severity}}
+	in.Timeline = []Entry{t.Alert.firedEntry()}
 	if !t.Ended.IsZero() {
 		in.Timeline = append(in.Timeline, Entry{At: t.Ended, Kind: EntryRecovery, Text: "The test ended"})
 	}

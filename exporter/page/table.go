@@ -114,7 +114,7 @@ func searchBrokers(query string) func(*brokerRow) bool {
 func selectMatches[T any](r *http.Request, rows []T, matches, show func(*T) bool, columns ...column[T]) ([]T, *tableState) {
 	address := r.URL.Query()
 	t := &tableState{Query: address.Get("q"), Show: address.Get("show"), Sort: address.Get("sort"), address: address}
-	var found []T
+	found := make([]T, 0, len(rows))
 	for i := range rows {
 		isShown := t.Show == "" || show(&rows[i])
 		if isShown && matches(&rows[i]) {
