@@ -138,3 +138,16 @@ func TestTrailingSlashKeepsPrefixOfProxy(t *testing.T) {
 		clustertest.Equal(t, path, target.String(), "/prefix"+want)
 	}
 }
+
+func TestRunbookOmitsProblemOfOtherOwner(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const owners = `{clusters: [{name: a, zookeeper: {servers: ["127.0.0.1:1"]},
+			owners: [{name: payments, groups: mine}, {name: search, groups: indexer}]}]}`
+		e := newExporter(t, owners, Options{})
+		playIncident(e, laggingGroup("mine"))
+		showProblems(e)
+		link := laggingRunbook + "&problem=group+mine"
+		expect(t, e, link+"&owner=payments", "--delete --group mine", "Latest incident")
+		expect(t, e, link+"&owner=search", "--delete --group GROUP", "did not find this problem for owner search", "!Latest incident")
+	})
+}
