@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/alerts/problems/detect"
+	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 const (
@@ -117,7 +118,7 @@ func (p *pass) comesBack(f *finding, in *live) bool {
 		return false
 	}
 	// Replicas that catch up follow both a fault and planned work, and also a broker that was only a part of an outage.
-	if f.onlyJoins {
+	if f.Key == cluster.KeyReplicasLag && f.Severity == cluster.SeverityInfo {
 		return slices.ContainsFunc(p.subjectsOf(f), in.hadNode)
 	}
 	// A crash does not continue planned work, and planned work does not continue a crash.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/alerts/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/util/humanize"
 )
@@ -46,7 +47,7 @@ func (in *Incident) addMissingHeadline() {
 // compareProblems puts the headline first: a problem that has alerted, else one that is still open, else the longest.
 func compareProblems(a, b *Problem) int {
 	if a.hasAlerted() && b.hasAlerted() {
-		return cmp.Or(byCause(a, b), bySeverity(a, b), byOpen(a, b), byDuration(a, b))
+		return cmp.Or(byCause(a, b), bySeverity(a, b), byOpen(a, b), byAlert(a, b), byDuration(a, b))
 	}
 	return cmp.Or(trueFirst(a.hasAlerted(), b.hasAlerted()), byOpen(a, b), byCause(a, b), byDuration(a, b))
 }
@@ -64,7 +65,17 @@ func trueFirst(a, b bool) int {
 
 func byOpen(a, b *Problem) int { return trueFirst(a.End.IsZero(), b.End.IsZero()) }
 
-func byCause(a, b *Problem) int { return trueFirst(!a.isEffect(), !b.isEffect()) }
+// byCause puts effects last, and an old fault behind the new one that has made it harmful.
+func byCause(a, b *Problem) int {
+	return cmp.Or(trueFirst(!a.isEffect(), !b.isEffect()), trueFirst(a.State != stageOlder, b.State != stageOlder))
+}
+
+func byAlert(a, b *Problem) int {
+	importance := func(p *Problem) int {
+		return alert.Importance(slices.MinFunc(p.alertNames(), func(x, y string) int { return alert.Importance(x) - alert.Importance(y) }))
+	}
+	return cmp.Compare(importance(a), importance(b))
+}
 
 func bySeverity(a, b *Problem) int { return cmp.Compare(a.severity(), b.severity()) }
 
@@ -121,18 +132,20 @@ func (in *Incident) describeFirstProblem() {
 	in.Outcome = strings.Join(first.alertNames(), ", ") + " fired"
 	others := slices.DeleteFunc(slices.Clone(in.Alerts), first.hasAlert)
 	if n := len(others) + in.MoreAlerts; n > 0 {
-		in.Outcome += ", and " + humanize.Plural(n, "alert for another problem", "alerts for other problems")
+		in.Outcome += ", and " + humanize.Plural(n, "other alert", "other alerts")
 	}
 }
 
-// countOthers returns a text such as " (and 2 more problems)". Effects do not count, because the list names their subjects.
+// countOthers returns a text such as " (and 2 more problems)". Effects do not count, because the list names their
+// subjects. Neither do replicas that catch up in time, as they do after every restart.
 func (in *Incident) countOthers() string {
 	first := in.Problems[0]
 	others := map[cluster.ProblemKey]bool{}
 	isOngoing := false
 	for _, p := range in.Problems[1:] {
 		isOngoing = isOngoing || p.End.IsZero()
-		if p.Key != first.Key && !p.isEffect() {
+		isCatchUp := p.Key == cluster.KeyReplicasLag && p.severity() == cluster.SeverityInfo
+		if p.Key != first.Key && !p.isEffect() && !isCatchUp {
 			others[p.Key] = true
 		}
 	}

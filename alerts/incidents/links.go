@@ -100,7 +100,7 @@ func (p *pass) subjectsOf(f *finding) (all []string) {
 	}
 	nodes := f.nodes()
 	// Replicas that are expected to catch up have no culprits.
-	if len(nodes) == 0 && f.onlyJoins {
+	if len(nodes) == 0 && f.Key == cluster.KeyReplicasLag {
 		nodes = p.restarting
 	}
 	for _, node := range nodes {

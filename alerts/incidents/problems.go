@@ -48,7 +48,10 @@ func (p *pass) begin(m *member, f *finding, start time.Time) {
 	}
 	added := &Problem{Outage: shorten(f.outage), Owner: p.ownerOf(f.Key)}
 	added.Headline = Headline{Key: f.key.ProblemKey, State: f.stage, Start: start}
-	added.OrEarlier = f.OrEarlier && f.key.Later == "" && start.Equal(f.start)
+	added.OrEarlier = f.OrEarlier && start.Equal(f.start)
+	if f.stage == stageOlder {
+		added.OrEarlier = true
+	}
 	listed := in.listedSubjects(f.key.Kind)
 	if len(listed) < maxListed || listed[f.key.ProblemKey] {
 		m.known = added
@@ -114,7 +117,7 @@ func (p *pass) keepTexts(m *member, f *finding) {
 	}
 	m.size = max(m.size, f.Size)
 	isUsual := m.text == m.usualText
-	becomesUsual := !isUsual && p.now.Sub(m.textSince) >= m.textSince.Sub(known.Start)
+	becomesUsual := !isUsual && p.now.Sub(m.textSince)+p.settings.PollInterval >= m.textSince.Sub(known.Start)
 	isUsualAtWorst := isUsual && isWorse
 	if isNew || becomesUsual || isUsualAtWorst {
 		m.usualText = m.text

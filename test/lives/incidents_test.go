@@ -21,7 +21,7 @@ func TestIncidents(t *testing.T) {
 			release: "3.9",
 			steps: "grow to 4 brokers; wait 3m; kill broker 1; wait 3m; kill broker 2; wait 6m; kill and start evenkeel; kill broker 3; wait 6m; " +
 				"start broker 3; wait 3m; start broker 1; start broker 2; wait 8m",
-			want: []string{"critical: 3 of 4 brokers are down (1, 2, 3): KafkaUnderMinISR, KafkaOfflinePartitions fired"},
+			want: []string{"critical: 3 of 4 brokers are down (1, 2, 3) (and 4 more problems): KafkaUnderMinISR, KafkaOfflinePartitions fired"},
 		},
 		"groups within their objective": {
 			release: "4.4",
@@ -65,7 +65,7 @@ func TestIncidents(t *testing.T) {
 			release: "2.8",
 			steps:   "poll every 1m; grow to 6 brokers; wait 3m; kill broker 1; wait 70m; let the replicas of broker 2 lag; wait 5m",
 			want: []string{
-				"critical: Replication is lagging from broker 0 to broker 2: KafkaUnderMinISR fired",
+				"critical: Replication is lagging from broker 0 to broker 2 (and 1 more problem): KafkaUnderMinISR fired",
 				"warning: Broker 1 (kafka1:9092) is down: KafkaBrokerDown fired",
 			},
 		},
