@@ -55,6 +55,20 @@ func TestPageCallsNothingAbsentThatIsUnknown(t *testing.T) {
 	expectUnknown("topics/new", "groups/new")
 }
 
+func TestPageOfUnreadGroup(t *testing.T) {
+	e := newExporter(t, oneCluster, Options{})
+	stopped := snapshottest.Group("stopped", cluster.StatusStopped, snapshottest.Committed(1))
+	stopped.Members = 0
+	undescribed := snapshottest.Group("undescribed", cluster.StatusOK, snapshottest.Committed(1))
+	undescribed.Members = cluster.UnknownMembers
+	s := snapshottest.Groups(cluster.Group{Name: "empty"}, stopped, undescribed, cluster.Group{Name: "unread", OffsetsUnknown: true})
+	e.watchers[0].Handle(analysis.Result{Snapshot: s})
+	expect(t, e, "/clusters/a/groups/empty", "Nothing found")
+	expect(t, e, "/clusters/a/groups/unread", "offsets could not be read", "!Nothing found")
+	expect(t, e, "/clusters/a/groups/stopped", ">none<")
+	expect(t, e, "/clusters/a/groups/undescribed", "!>none<")
+}
+
 func TestPageMarksWhatIsCarriedOver(t *testing.T) {
 	e := newExporter(t, oneCluster, Options{})
 	e.watchers[0].Handle(analysis.Result{Snapshot: snapshottest.Groups(snapshottest.Group("g", cluster.StatusOK, snapshottest.Committed(1)))})
