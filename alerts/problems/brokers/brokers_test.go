@@ -390,3 +390,15 @@ func TestLeftovers(t *testing.T) {
 		t.Errorf("a broker with many replicas counts as removed: %+v", s.Problems)
 	}
 }
+
+func TestUnderReplicatedIncludesWorsePartitions(t *testing.T) {
+	shrunk := clustertest.Part(0, []int32{0, 1}, 0, []int32{0})
+	metadata := clustertest.Metadata(
+		clustertest.WithMinISR(clustertest.Topic("lenient", shrunk), 1),
+		clustertest.Topic("single", clustertest.Part(0, []int32{1}, cluster.NoLeader, nil)),
+		clustertest.WithMinISR(clustertest.Topic("strict", shrunk), 2),
+	)
+	s := clustertest.NewSnapshot(0, metadata, clustertest.Brokers("up down up")...)
+	clustertest.Equal(t, "under-replicated", s.Summary.TotalUnderReplicated(), 3)
+	clustertest.WantText(t, clustertest.Describe(problemstest.Problems(s)), "3 partitions are under-replicated")
+}
