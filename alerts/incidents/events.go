@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/util/humanize"
 )
 
@@ -13,6 +14,11 @@ const (
 	EventRetention = 24 * time.Hour
 	maxEvents      = 200
 	maxEventBytes  = 1000
+	// maxEventNames limits the topics and the groups of one event.
+	maxEventNames = 100
+	// maxNamedChanges is how many events of topics, and how many of groups, a full list keeps. Where tests or tools
+	// delete them all day, they would push out the events of brokers.
+	maxNamedChanges = 40
 	// busyHour is the number of events above which an hour is summarized before older events are dropped.
 	busyHour = 30
 	// eventMargin is how long before or after an incident an event may be related to it, as an announcement or an election.
@@ -36,6 +42,12 @@ type Event struct {
 	Scope Scope `json:"scope,omitempty"`
 	// Owner is the owner of that group or topic.
 	Owner string `json:"owner,omitempty"`
+	// Topics holds the names of up to 100 topics that a detected change is about.
+	Topics []string `json:"topics,omitempty"`
+	// Groups holds the names of up to 100 groups that a detected change is about.
+	Groups []string `json:"groups,omitempty"`
+	// Change is what happened to these topics or groups: `deleted`.
+	Change cluster.Change `json:"change,omitempty"`
 
 	// summarized is the number of events that this one replaces.
 	summarized int
@@ -55,6 +67,8 @@ const (
 func (r *Record) AddEvent(e Event) {
 	e.Text = cut(e.Text, maxEventBytes)
 	e.Brokers = slices.Compact(slices.Sorted(slices.Values(e.Brokers)))
+	e.Topics = slices.Clone(e.Topics[:min(len(e.Topics), maxEventNames)])
+	e.Groups = slices.Clone(e.Groups[:min(len(e.Groups), maxEventNames)])
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	i := len(r.events)
@@ -105,6 +119,10 @@ func (in *live) isRelated(e Event) bool {
 	if e.Kind == "" || in.Scope != ScopeCluster {
 		return false
 	}
+	// Topics and groups come and go without any effect on the cluster.
+	if e.Change != "" {
+		return false
+	}
 	if in.Start.Sub(e.At) > eventMargin {
 		return false
 	}
@@ -120,8 +138,14 @@ func (in *live) hasEvent(e Event) bool {
 	return slices.ContainsFunc(in.Timeline, func(known Entry) bool { return known.At.Equal(e.At) && known.Text == shorten(e.Text) })
 }
 
-// limitEvents makes room at the cost of the busiest hour, or else of the oldest events.
+// limitEvents makes room at the cost of frequent changes to groups and topics, of the busiest hour, or else of the oldest events.
 func (r *Record) limitEvents() {
+	if len(r.events) > maxEvents {
+		r.dropOldestChange(func(e Event) bool { return len(e.Groups) > 0 })
+	}
+	if len(r.events) > maxEvents {
+		r.dropOldestChange(func(e Event) bool { return len(e.Topics) > 0 })
+	}
 	for len(r.events) > maxEvents {
 		hour := r.busiestHour()
 		if len(hour) <= busyHour {
@@ -130,6 +154,19 @@ func (r *Record) limitEvents() {
 		r.summarizeOne(hour)
 	}
 	r.events = slices.Delete(r.events, 0, max(len(r.events)-maxEvents, 0))
+}
+
+// dropOldestChange removes the oldest of some events if there are more than maxNamedChanges of them.
+func (r *Record) dropOldestChange(matches func(Event) bool) {
+	var indexes []int
+	for i, e := range r.events {
+		if matches(e) {
+			indexes = append(indexes, i)
+		}
+	}
+	if len(indexes) > maxNamedChanges {
+		r.events = slices.Delete(r.events, indexes[0], indexes[0]+1)
+	}
 }
 
 // busiestHour returns the indexes of the events that may be summarized, for the hour that has most of them.
@@ -179,6 +216,28 @@ type Recent struct {
 	Downtimes []Gap
 	// FullSince is the time of the oldest event if older ones have been dropped for lack of room, and otherwise zero.
 	FullSince time.Time
+}
+
+// Deletion returns when the latest deletion of a topic or group was detected, if the events have one.
+func (r Recent) Deletion(subject cluster.ProblemSubject, name string) (at time.Time, found bool) {
+	for _, e := range r.Events {
+		if e.Change == cluster.ChangeDeleted && e.isAbout(subject, name) {
+			return e.At, true
+		}
+	}
+	return time.Time{}, false
+}
+
+// isAbout reports whether an event lists a topic or group.
+func (e Event) isAbout(subject cluster.ProblemSubject, name string) bool {
+	switch subject {
+	case cluster.SubjectTopic:
+		return slices.Contains(e.Topics, name)
+	case cluster.SubjectGroup:
+		return slices.Contains(e.Groups, name)
+	default:
+		return false
+	}
 }
 
 // Recent returns the events and downtimes of the last 24 hours.

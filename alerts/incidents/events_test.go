@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/alerts/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/util/humanize"
 	"github.com/evenkeel/evenkeel/test/util/clustertest"
 )
@@ -131,4 +132,22 @@ func TestQuietHoursStayComplete(t *testing.T) {
 	if texts := eventTexts(r); len(texts) != maxEvents || texts[0] != "event 100" {
 		t.Errorf("got %q", texts)
 	}
+}
+
+func TestDeletionsDoNotPushOutOtherEvents(t *testing.T) {
+	r := &Record{}
+	now := clustertest.T0
+	r.AddEvent(Event{At: now, Text: "Broker 1 restarted"})
+	r.AddEvent(Event{At: now, Text: "topics", Change: cluster.ChangeDeleted, Topics: slices.Repeat([]string{"orders"}, 2*maxEventNames)})
+	for i := range 2 * maxEvents {
+		now = now.Add(3 * time.Minute)
+		r.AddEvent(Event{At: now, Text: "group", Change: cluster.ChangeDeleted, Groups: []string{fmt.Sprint(i)}})
+	}
+	recent := r.Recent(now)
+	clustertest.Equal(t, "oldest event", recent.Events[maxEvents-1].Text, "Broker 1 restarted")
+	clustertest.Equal(t, "names", len(recent.Events[maxEvents-2].Topics), maxEventNames)
+	at, _ := recent.Deletion(cluster.SubjectTopic, "orders")
+	clustertest.Equal(t, "deletion of the topic", at, clustertest.T0)
+	_, found := recent.Deletion(cluster.SubjectGroup, "orders")
+	clustertest.Equal(t, "deletion of a group with its name", found, false)
 }

@@ -126,18 +126,20 @@ func (c *Client) ListOffsets(ctx context.Context, n Node, position Position, req
 	return result, nil
 }
 
-// CheckTopicACL returns the denial if the user may not describe a topic, or the error of the request. The topic need not
-// exist: unlike Metadata, ListOffsets never creates it. Kafka 0.10.1 to 0.11 call a denied topic unknown.
-func (c *Client) CheckTopicACL(ctx context.Context, n Node, topic string) error {
+// CheckTopicACL returns the denial if the user may not describe one of the topics, or the error of the request. They need
+// not exist: unlike Metadata, ListOffsets never creates them. Kafka 0.10.1 to 0.11 call a denied topic unknown.
+func (c *Client) CheckTopicACL(ctx context.Context, n Node, topics ...string) error {
 	request := kmsg.NewPtrListOffsetsRequest()
-	addPartition(request, topic, 1, 0, int64(Latest))
+	for _, topic := range topics {
+		addPartition(request, topic, 1, 0, int64(Latest))
+	}
 	response, err := request.RequestWith(ctx, c.to(n, versionRange{newest: maxListOffsetsVersion}))
 	if err != nil {
 		return err
 	}
 	for _, t := range response.Topics {
 		for _, p := range t.Partitions {
-			if err := partitionOffset(n, topic, p).Err; IsUnauthorized(err) {
+			if err := partitionOffset(n, t.Topic, p).Err; IsUnauthorized(err) {
 				return err
 			}
 		}

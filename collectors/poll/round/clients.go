@@ -24,7 +24,7 @@ type Kafka interface {
 	HasPendingOffsets(ctx context.Context, n kafka.Node, group string) (bool, error)
 	ShareGroupOffsets(ctx context.Context, n kafka.Node, groups []string) (map[string]kafka.GroupCommits, error)
 	ListOffsets(ctx context.Context, n kafka.Node, position kafka.Position, requested map[string][]int32) (kafka.LogOffsets, error)
-	CheckTopicACL(ctx context.Context, n kafka.Node, topic string) error
+	CheckTopicACL(ctx context.Context, n kafka.Node, topics ...string) error
 	EpochEnds(ctx context.Context, n kafka.Node, epochs map[string]map[int32]int32) (kafka.Offsets, error)
 	OffsetsSince(ctx context.Context, n kafka.Node, requested map[string]map[int32]time.Time) (kafka.Offsets, error)
 	LogDirs(ctx context.Context, n kafka.Node) ([]cluster.LogDir, error)

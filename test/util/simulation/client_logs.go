@@ -30,9 +30,9 @@ func (c *Cluster) ledBy(b *Broker, topic string, id int32) (*Partition, error) {
 	}
 }
 
-func (c *client) CheckTopicACL(ctx context.Context, n kafka.Node, topic string) error {
+func (c *client) CheckTopicACL(ctx context.Context, n kafka.Node, topics ...string) error {
 	_, err := request(ctx, c, n, ListOffsets, func(*Broker) (none struct{}, err error) {
-		if c.Denies("topic", topic) {
+		if slices.ContainsFunc(topics, func(topic string) bool { return c.Denies("topic", topic) }) {
 			return none, sarama.ErrTopicAuthorizationFailed
 		}
 		return none, nil
