@@ -61,7 +61,7 @@ func topics() *dashboard.DashboardBuilder {
 			column{header: "Min ISR", expr: ofTopic("kafka_topic_min_in_sync_replicas")},
 			column{header: "Messages/s", expr: "max by (topic) (" + produced(selectedTopics) + ofTopicOwner + ")"},
 			column{header: "Silent for", expr: "time() - " + ofTopic("kafka_topic_last_message_timestamp_seconds"), config: unit("s")},
-			column{header: "Messages stored", expr: ofTopic("kafka_topic_current_offset") + " - " + ofTopic("kafka_topic_oldest_offset")},
+			column{header: "Messages, at most", expr: ofTopic("kafka_topic_current_offset") + " - " + ofTopic("kafka_topic_oldest_offset")},
 			column{header: "Size", expr: ofTopic("kafka_topic_size_bytes"), config: unit("bytes")},
 		).Height(12))
 }

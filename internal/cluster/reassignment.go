@@ -82,6 +82,22 @@ func (p *Partition) NewReplicas() (ids []int32) {
 	return ids
 }
 
+// MarkRemoving records which replicas a reassignment will remove when it ends. Replicas must not change afterwards.
+func (p *Partition) MarkRemoving(ids []int32) {
+	p.removing = 0
+	for i, id := range p.Replicas {
+		if slices.Contains(ids, id) {
+			p.removing |= 1 << i
+		}
+	}
+}
+
+// IsRemoving reports whether a reassignment will remove a replica. It only knows the first 16 replicas.
+func (p *Partition) IsRemoving(id int32) bool {
+	i := slices.Index(p.Replicas, id)
+	return i >= 0 && p.removing&(1<<i) != 0
+}
+
 // HasReplicas reports whether a partition is assigned to all of these brokers. A reassignment removes replicas only when
 // it ends.
 func (p *Partition) HasReplicas(ids []int32) bool {

@@ -56,26 +56,35 @@ func (t TopicTraffic) LastMessage() (at time.Time, known bool) {
 	return t.SilentSince, t.IsCurrent && t.Rate > 0
 }
 
+// RatePeriod selects one of the write rates of a partition.
+type RatePeriod func(*Partition) float64
+
+// LastPoll is the period for metrics, which queries average themselves.
+func LastPoll(p *Partition) float64 { return p.WriteRate }
+
+// RecentPolls is the period for people, so that a topic that gets bursts does not read 0 between them.
+func RecentPolls(p *Partition) float64 { return p.MeanWriteRate }
+
 // WriteRate returns the messages per second that are written to the topic. It is unknown if that of a
 // partition is.
-func (t *Topic) WriteRate() (perSecond float64, known bool) {
+func (t *Topic) WriteRate(period RatePeriod) (perSecond float64, known bool) {
 	for i := range t.Partitions {
 		if !t.Partitions[i].WriteRateKnown {
 			return 0, false
 		}
-		perSecond += t.Partitions[i].WriteRate
+		perSecond += period(&t.Partitions[i])
 	}
 	return perSecond, true
 }
 
 // WriteRate returns the messages per second that are written to all topics whose offsets are read.
-func (p *TopicMetadata) WriteRate() (perSecond float64, known bool) {
+func (p *TopicMetadata) WriteRate(period RatePeriod) (perSecond float64, known bool) {
 	for i := range p.Topics {
 		t := &p.Topics[i]
 		if !slices.ContainsFunc(t.Partitions, func(p Partition) bool { return p.End.Known() }) {
 			continue
 		}
-		rate, ok := t.WriteRate()
+		rate, ok := t.WriteRate(period)
 		if !ok {
 			return 0, false
 		}
@@ -87,7 +96,7 @@ func (p *TopicMetadata) WriteRate() (perSecond float64, known bool) {
 
 // LeaderWriteRates returns the messages per second that each broker receives as the leader of monitored topics. A
 // broker is missing if the rate of one of its partitions is unknown. All are missing with sharding.
-func LeaderWriteRates(s *Snapshot) map[int32]float64 {
+func LeaderWriteRates(s *Snapshot, period RatePeriod) map[int32]float64 {
 	metadata, ok := s.Metadata.Get()
 	if !ok || s.Traffic.IsShard {
 		return nil
@@ -108,7 +117,7 @@ func LeaderWriteRates(s *Snapshot) map[int32]float64 {
 				return nil
 			case !isKnown, p.State == StateAbsent:
 			case p.WriteRateKnown:
-				rates[p.Leader] = sum + p.WriteRate
+				rates[p.Leader] = sum + period(p)
 			default:
 				delete(rates, p.Leader)
 			}

@@ -22,6 +22,7 @@ type Move struct {
 	// Replicas contains both the old and the new replicas.
 	Replicas []int32
 	Adding   []int32
+	Removing []int32
 }
 
 // Reassignments returns the ongoing reassignments, and fails unless a controller is active. With ZooKeeper, other
@@ -51,7 +52,7 @@ func (c *Client) listReassignments(ctx context.Context, n Node) (Moves, error) {
 	for _, topic := range response.Topics {
 		moves[topic.Topic] = make(map[int32]Move, len(topic.Partitions))
 		for _, p := range topic.Partitions {
-			moves[topic.Topic][p.Partition] = Move{Replicas: p.Replicas, Adding: p.AddingReplicas}
+			moves[topic.Topic][p.Partition] = Move{Replicas: p.Replicas, Adding: p.AddingReplicas, Removing: p.RemovingReplicas}
 		}
 	}
 	return moves, nil

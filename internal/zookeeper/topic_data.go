@@ -71,6 +71,7 @@ func addMoves(partitions []cluster.Partition, raw topicJSON) (damage error) {
 		adding := raw.Adding[key]
 		removing := raw.Removing[key]
 		p.Adding = adding.ids
+		p.MarkRemoving(removing.ids)
 		p.Reassigning = len(adding.ids) > 0 || len(removing.ids) > 0
 		if err := cmp.Or(adding.damage, removing.damage); err != nil {
 			damage = cmp.Or(damage, fmt.Errorf("reassignment of partition %d: %w", p.ID, err))

@@ -15,6 +15,8 @@ type Counters struct {
 	SlowQueue float64
 	// SlowResponse is by how much a slow response exceeds the broker's fastest.
 	SlowResponse time.Duration
+	// Interval is the poll interval.
+	Interval time.Duration
 
 	// before is the history of the last snapshot. It must not be changed.
 	before      cluster.History
@@ -26,6 +28,7 @@ type Counters struct {
 	regressions map[cluster.PartitionName]endRegression // possible truncations
 	// ratedRegressions are the possible truncations at the time of rated.
 	ratedRegressions map[cluster.PartitionName]endRegression
+	window           rateWindow
 	// restoredEnds are from the state file, and have not been compared yet.
 	restoredEnds []SavedEnd
 	watermarks   Watermarks

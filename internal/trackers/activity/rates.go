@@ -2,6 +2,8 @@ package activity
 
 import (
 	"cmp"
+	"maps"
+	"math"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -31,6 +33,7 @@ func (c *Counters) observeRates(next *cluster.Snapshot) {
 	if !isRead || elapsed >= 0 && elapsed < minRateInterval {
 		cluster.ForEachCommonPartition(c.ends, metadata, func(_ *cluster.Topic, old, cur *cluster.Partition) {
 			cur.WriteRate = old.WriteRate
+			cur.MeanWriteRate = old.MeanWriteRate
 			cur.WriteRateKnown = old.WriteRateKnown && isRead
 		})
 		return
@@ -46,6 +49,88 @@ func (c *Counters) observeRates(next *cluster.Snapshot) {
 		cur.WriteRate = float64(messages) / elapsed.Seconds()
 		cur.WriteRateKnown = known || isOffline // nobody can write to it
 	})
+	c.window.observe(metadata, elapsed, c.Interval)
 	c.rated = metadata
 	c.ratedAt = readAt
+}
+
+// rateWindow averages the write rates of the last poll intervals. It has a slot for each interval.
+type rateWindow struct {
+	slot    int
+	lengths [cluster.RateIntervals]time.Duration
+	topics  map[string]topicWindow
+}
+
+type topicWindow struct {
+	id      string
+	created int64
+	// messages contains for each partition the messages in each slot, or NaN if they are unknown.
+	messages [][cluster.RateIntervals]float32
+}
+
+// observe adds the rates of the time that has elapsed, and sets the averages.
+func (w *rateWindow) observe(metadata *cluster.TopicMetadata, elapsed, interval time.Duration) {
+	// The window starts again after a gap, which would outweigh the polls that follow it.
+	if elapsed < 0 || elapsed > cluster.RateIntervals*max(interval, minRateInterval) {
+		*w = rateWindow{}
+		elapsed = 0
+	}
+	// Polls after events share a slot, so that they do not shorten the window.
+	if w.lengths[w.slot] >= interval*3/4 {
+		w.slot = (w.slot + 1) % cluster.RateIntervals
+		w.lengths[w.slot] = 0
+	}
+	isNewSlot := w.lengths[w.slot] == 0
+	w.lengths[w.slot] += elapsed
+	if w.topics == nil {
+		w.topics = map[string]topicWindow{}
+	}
+	maps.DeleteFunc(w.topics, func(name string, _ topicWindow) bool { return metadata.Topic(name) == nil })
+	for i := range metadata.Topics {
+		t := &metadata.Topics[i]
+		window := w.topics[t.Name].continued(t)
+		for j := range t.Partitions {
+			p := &t.Partitions[j]
+			messages := &window.messages[j]
+			if isNewSlot {
+				messages[w.slot] = 0
+			}
+			messages[w.slot] += float32(p.WriteRate * elapsed.Seconds())
+			if !p.WriteRateKnown {
+				messages[w.slot] = float32(math.NaN())
+			}
+			p.MeanWriteRate = w.mean(messages, p.WriteRate)
+		}
+		w.topics[t.Name] = window
+	}
+}
+
+// continued returns the window for a topic. It is empty if the topic was recreated, or has another number of partitions.
+func (w topicWindow) continued(t *cluster.Topic) topicWindow {
+	if len(w.messages) == len(t.Partitions) && t.ID == w.id && t.Created == w.created {
+		return w
+	}
+	w = topicWindow{id: t.ID, created: t.Created, messages: make([][cluster.RateIntervals]float32, len(t.Partitions))}
+	for i := range w.messages {
+		for slot := range w.messages[i] {
+			w.messages[i][slot] = float32(math.NaN())
+		}
+	}
+	return w
+}
+
+// mean returns the messages per second in the known slots, or the last rate if there is none.
+func (w *rateWindow) mean(messages *[cluster.RateIntervals]float32, last float64) float64 {
+	var sum float64
+	var length time.Duration
+	for slot, n := range messages {
+		if !math.IsNaN(float64(n)) {
+			sum += float64(n)
+			length += w.lengths[slot]
+		}
+	}
+	if length == 0 {
+		return last
+	}
+	return sum / length.Seconds()
 }

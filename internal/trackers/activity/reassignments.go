@@ -24,6 +24,7 @@ func AddReassignments(s, previous *cluster.Snapshot, requested cluster.Reassignm
 			continue
 		}
 		moved.Reassigning = true
+		moved.MarkRemoving(slices.DeleteFunc(slices.Clone(moved.Replicas), func(r int32) bool { return slices.Contains(replicas, r) }))
 		oldTopic, _ := cluster.SameTopic(before, topic)
 		old := oldTopic.Partition(moved.ID)
 		move := cluster.Reassignment{PartitionName: name, Replicas: moved.Replicas, Progressed: s.Finished}

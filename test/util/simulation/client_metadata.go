@@ -171,7 +171,7 @@ func (c *client) Reassignments(ctx context.Context, n kafka.Node) (kafka.Moves, 
 		moves := kafka.Moves{}
 		for p := range c.Partitions() {
 			if p.IsMoving() {
-				put(moves, p.Topic.Name, p.ID, kafka.Move{Replicas: p.Replicas, Adding: p.Adding})
+				put(moves, p.Topic.Name, p.ID, kafka.Move{Replicas: p.Replicas, Adding: p.Adding, Removing: p.removing()})
 			}
 		}
 		// A KRaft controller that has lost its quorum still lists the reassignments.

@@ -252,6 +252,7 @@ func (c *Cluster) topicZnodes() *cluster.TopicMetadata {
 		if c.Identity.Reassignments {
 			described.Reassigning = p.IsMoving()
 			described.Adding = p.Adding
+			described.MarkRemoving(p.removing())
 		}
 		return described
 	})

@@ -192,6 +192,14 @@ func (c *Cluster) Reassign(p *Partition, target []int32) {
 	c.fireWatches()
 }
 
+// removing returns the replicas that a running reassignment will remove.
+func (p *Partition) removing() []int32 {
+	if !p.IsMoving() {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return slices.Contains(p.target, id) })
+}
+
 // IsReassigning reports whether any partition is being moved.
 func (c *Cluster) IsReassigning() bool {
 	return slices.ContainsFunc(slices.Collect(c.Partitions()), (*Partition).IsMoving)
