@@ -38,7 +38,7 @@ type Event struct {
 	Bad bool `json:"problem,omitempty"`
 	// Brokers holds the IDs of the brokers that a detected change or a problem is about.
 	Brokers []int32 `json:"brokers,omitempty"`
-	// Scope is `groups` or `topics` for the problem of a group or topic, and is otherwise omitted.
+	// Scope is `groups` or `topics` for an event of a group or topic, and is otherwise omitted.
 	Scope Scope `json:"scope,omitempty"`
 	// Owner is the owner of that group or topic.
 	Owner string `json:"owner,omitempty"`

@@ -1,10 +1,12 @@
 package activity
 
 import (
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/util/humanize"
 )
 
@@ -19,21 +21,34 @@ type Deletions struct {
 	missingSince map[string]time.Time
 }
 
-// Update returns at most one event for topics, and one for groups. Previous is empty at first, and after the cluster was
-// replaced.
-func (d *Deletions) Update(s, previous *cluster.Snapshot) []cluster.Event {
+// Update returns for each owner at most one event for topics, and one for groups. Previous is empty at first, and after
+// the cluster was replaced.
+func (d *Deletions) Update(s, previous *cluster.Snapshot, owners config.Owners) []cluster.Event {
 	if !showsAllTopics(s) || !previous.Metadata.OK() || s.LostMetadata != nil {
 		d.missingSince = nil
 		return nil
 	}
 	var events []cluster.Event
-	if topics := s.RemovedTopics; len(topics) > 0 {
+	for _, topics := range splitByOwner(s.RemovedTopics, owners.OfTopic) {
 		events = append(events, cluster.Event{Text: describeDeletion("Topic", topics), Topics: topics, Change: cluster.ChangeDeleted})
 	}
-	if groups := d.deletedGroups(s, previous); len(groups) > 0 {
+	for _, groups := range splitByOwner(d.deletedGroups(s, previous), owners.OfGroup) {
 		events = append(events, cluster.Event{Text: describeDeletion("Group", groups), Groups: groups, Change: cluster.ChangeDeleted})
 	}
 	return events
+}
+
+// splitByOwner keeps the names of other teams out of the events that a team sees.
+func splitByOwner(names []string, ownerOf func(string) string) (lists [][]string) {
+	byOwner := map[string][]string{}
+	for _, name := range names {
+		owner := ownerOf(name)
+		byOwner[owner] = append(byOwner[owner], name)
+	}
+	for _, owner := range slices.Sorted(maps.Keys(byOwner)) {
+		lists = append(lists, byOwner[owner])
+	}
+	return lists
 }
 
 func (d *Deletions) deletedGroups(s, previous *cluster.Snapshot) (deleted []string) {
