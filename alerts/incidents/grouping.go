@@ -112,6 +112,16 @@ func (p *pass) stopsAnew(f *finding, outage *live) bool {
 	return f.group.CommitsChanged.Sub(outage.LastHarm) > 2*p.settings.PollInterval
 }
 
+// fallsBehindAnew reports whether a group has read all messages from an outage, and is further behind than the outage
+// explains.
+func (p *pass) fallsBehindAnew(f *finding, outage *live) bool {
+	if f.group == nil || f.cause != nil || !f.group.LagTime.Known() {
+		return false
+	}
+	oldestUnread := p.now.Add(-f.group.LagTime.Duration())
+	return oldestUnread.After(outage.LastHarm) && f.group.LagTime.Duration() > outage.LastHarm.Sub(outage.FirstHarm)+detect.OutageMargin
+}
+
 // comesBack reports whether the subject of a finding has had a problem in a recent incident.
 func (p *pass) comesBack(f *finding, in *live) bool {
 	if !p.mayContinue(in) || in.isCrowd() {
@@ -219,6 +229,7 @@ func (in *live) absorb(other *live) {
 	in.Subjects = union(in.Subjects, other.Subjects)
 	in.HadFault = in.HadFault || other.HadFault
 	if other.LastHarm.After(in.LastHarm) {
+		in.FirstHarm = other.FirstHarm
 		in.LastHarm = other.LastHarm
 		in.Outage = cmp.Or(other.Outage, in.Outage)
 	}

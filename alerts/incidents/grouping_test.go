@@ -260,3 +260,18 @@ func TestOldIncidentGetsTheNewHeadline(t *testing.T) {
 	clustertest.Equal(t, "problems after the upgrade", len(s.newest().Problems), 2)
 	clustertest.Equal(t, "incidents after the upgrade", s.count(), 2)
 }
+
+func TestGroupThatIsTooSlowLeavesTheOutage(t *testing.T) {
+	for lastAge, want := range map[time.Duration]int{3 * time.Minute: 1, 5 * time.Minute: 2} {
+		s := newScene(t)
+		s.groups = []cluster.Group{{Name: "g", LagTime: cluster.AgeOf(3 * time.Minute)}}
+		outage := s.down(3, alert.Offline)
+		outage.WaitingGroups = []string{"g"}
+		s.polls(4*time.Minute, outage)
+		late := s.problem(cluster.GroupKey("g"), alert.Lagging, "g is lagging")
+		s.polls(6*time.Minute, late)
+		s.groups[0].LagTime = cluster.AgeOf(lastAge)
+		s.polls(2*time.Minute, late)
+		clustertest.Equal(t, fmt.Sprint("incidents if the lag is ", lastAge), s.count(), want)
+	}
+}

@@ -47,6 +47,10 @@ func (p *pass) linksOf(f *finding) (all []link) {
 	for _, start := range f.OutageStarts {
 		add("outage", start.UnixNano())
 	}
+	// One poll often fails to read several sources.
+	if f.Visibility {
+		add("failed poll", f.start.UnixNano())
+	}
 	for _, node := range f.nodes() {
 		add("node", node)
 	}

@@ -29,7 +29,12 @@ func attributeToOutages(d *detect.Detector) {
 		p := stopped[name]
 		for _, o := range slices.Backward(d.Impacts.Groups[name]) {
 			cause := alertingCause(d, o)
-			if cause == nil || g == nil || failsByItself(d, g, o) {
+			if cause == nil || g == nil {
+				continue
+			}
+			// A running group without a problem depends on the partition, even if it commits in others.
+			isFine := p == nil && g.Members > 0
+			if !isFine && failsByItself(d, g, o) {
 				continue
 			}
 			if p != nil && !d.MayReplace(o.Alert.Name, p) {
