@@ -42,6 +42,13 @@ func (r *Record) HasChanges() bool {
 	return !r.saveAt.IsZero()
 }
 
+// MarkChanged makes the record due for saving.
+func (r *Record) MarkChanged() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.saveBy(r.LastPoll)
+}
+
 // Encode returns a function that writes the record as it is now, without holding up polls. The record counts as saved.
 // Call RetrySaving if it is not.
 func (r *Record) Encode() func(io.Writer) error {
