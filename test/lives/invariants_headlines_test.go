@@ -110,6 +110,10 @@ func (l *life) faultInTimes(h incidents.Headline, title string) string {
 	if h.Key.Kind == cluster.KindGroup {
 		margin += statusTime
 	}
+	// A loss is an event, which the manual promises to report for a while.
+	if h.State == "lost messages" {
+		margin += cluster.DataLossPeriod
+	}
 	last := cmp.Or(h.EndedAfter, h.End, time.Now())
 	admitsBreaks := h.Returns > 0 || strings.Contains(title, "recurring")
 	switch {
