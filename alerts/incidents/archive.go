@@ -1,7 +1,6 @@
 package incidents
 
 import (
-	"cmp"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -45,8 +44,10 @@ const (
 )
 
 func worthOf(in *Incident) worth {
+	// An alert that was still firing for an earlier incident is only listed there.
+	hasAlerted := len(in.Alerts) > 0 || slices.ContainsFunc(in.Problems, (*Problem).hasAlerted)
 	switch {
-	case len(in.Alerts) == 0, in.Scope == scopeTest:
+	case !hasAlerted, in.Scope == scopeTest:
 		return hadNoAlert
 	case slices.ContainsFunc(in.Alerts, func(a Alert) bool { return a.Severity == "critical" }):
 		return hadPage
@@ -63,8 +64,6 @@ type archive struct {
 	// all is sorted by ID, and so by start.
 	all  []archived
 	size int
-	// firstEnd is the earliest end, as a Unix time.
-	firstEnd int64
 	// droppedUntil is the latest end of an incident that was dropped for lack of room.
 	droppedUntil time.Time
 }
@@ -112,7 +111,6 @@ func (a *archive) insert(encoded archived) {
 	i, _ := a.search(encoded.id)
 	a.all = slices.Insert(a.all, i, encoded)
 	a.size += len(encoded.data)
-	a.firstEnd = min(cmp.Or(a.firstEnd, encoded.end), encoded.end)
 	for a.size > maxArchiveBytes {
 		a.makeRoom(time.Unix(encoded.end, 0))
 	}
@@ -169,15 +167,11 @@ func (a *archive) shortenOne() bool {
 
 // dropBefore drops the incidents that have ended before some time, and reports whether there were any.
 func (a *archive) dropBefore(limit time.Time) bool {
-	if len(a.all) == 0 || a.firstEnd >= limit.Unix() {
-		return false
-	}
+	before := a.size
 	a.all = slices.DeleteFunc(a.all, func(old archived) bool { return old.end < limit.Unix() })
 	a.size = 0
-	a.firstEnd = 0
-	for _, kept := range a.all {
-		a.size += len(kept.data)
-		a.firstEnd = min(cmp.Or(a.firstEnd, kept.end), kept.end)
+	for i := range a.all {
+		a.size += len(a.all[i].data)
 	}
-	return true
+	return a.size < before
 }

@@ -177,11 +177,12 @@ func (e *effects) causeOf(brokers []int32, keys ...cluster.ProblemKey) (cause *f
 	return cause
 }
 
-// effect returns the finding for an effect on a topic or group. The alert of its cause covers it.
+// effect returns the finding for an effect on a topic or group. The alert of its last cause covers it.
 func (e *effects) effect(kind cluster.ProblemKind, name string, cause *finding) *finding {
 	key := cluster.ProblemKey{Kind: kind, Subject: name}
-	if e.found[key] != nil {
-		return e.found[key]
+	earlier := e.found[key]
+	if earlier != nil && !cause.start.After(earlier.cause.start) {
+		return earlier
 	}
 	p := &cluster.Problem{
 		Key:       key,
@@ -196,6 +197,9 @@ func (e *effects) effect(kind cluster.ProblemKind, name string, cause *finding) 
 	}
 	f := newFinding(p, e.now)
 	f.cause = cause
+	if earlier != nil {
+		f.peaks = earlier.peaks
+	}
 	if kind != kindTopicReassigned {
 		f.outage = e.outageTitle(cause.Problem)
 	}

@@ -106,7 +106,7 @@ func (p *pass) beganInOutage(f *finding, in *live) bool {
 // stopsAnew reports whether a group has resumed after an outage, and has then stopped by itself. The first polls after
 // an outage may still show commits from before it.
 func (p *pass) stopsAnew(f *finding, outage *live) bool {
-	if f.group == nil || f.cause != nil || !f.group.Stuck() {
+	if f.group == nil || !f.group.Stuck() {
 		return false
 	}
 	return f.group.CommitsChanged.Sub(outage.LastHarm) > 2*p.settings.PollInterval
@@ -115,7 +115,7 @@ func (p *pass) stopsAnew(f *finding, outage *live) bool {
 // fallsBehindAnew reports whether a group has read all messages from an outage, and is further behind than the outage
 // explains.
 func (p *pass) fallsBehindAnew(f *finding, outage *live) bool {
-	if f.group == nil || f.cause != nil || !f.group.LagTime.Known() {
+	if f.group == nil || !f.group.LagTime.Known() {
 		return false
 	}
 	oldestUnread := p.now.Add(-f.group.LagTime.Duration())

@@ -275,3 +275,41 @@ func TestGroupThatIsTooSlowLeavesTheOutage(t *testing.T) {
 		clustertest.Equal(t, fmt.Sprint("incidents if the lag is ", lastAge), s.count(), want)
 	}
 }
+
+func TestGroupMovesToTheNextOutage(t *testing.T) {
+	s := newScene(t)
+	s.groups = []cluster.Group{{Name: "g"}}
+	late := s.problem(cluster.GroupKey("g"), alert.Lagging, "g is lagging")
+	for _, id := range []int32{1, 2} {
+		outage := s.down(id, alert.Offline)
+		outage.WaitingGroups = []string{"g"}
+		s.polls(2*time.Minute, outage, late)
+		s.polls(time.Minute, late)
+	}
+	s.polls(time.Minute)
+	s.want(Filter{Group: "g"},
+		"g is lagging (began in an outage: Broker 2 is down), 3 min: KafkaConsumerGroupLagging fired",
+		"g is lagging (began in an outage: Broker 1 is down), 3 min: no alert: it ended before the delay of KafkaConsumerGroupLagging had passed")
+}
+
+func TestTopicCountsForItsLastCause(t *testing.T) {
+	s := newScene(t)
+	observe := func(problems ...cluster.Problem) {
+		snapshot := clustertest.OnePartition(s.at, "up fenced fenced")
+		metadata, _ := snapshot.Metadata.Get()
+		offline := metadata.Topics[0].Partitions[0]
+		metadata.Topics[0].Partitions = nil
+		for _, p := range problems {
+			offline.Replicas = p.Brokers
+			metadata.Topics[0].Partitions = append(metadata.Topics[0].Partitions, offline)
+		}
+		snapshot.Problems = problems
+		s.observe(snapshot)
+		s.at += 2 * time.Hour
+	}
+	old := s.down(1, alert.Offline)
+	observe(old)
+	observe(old, s.down(2, alert.Offline))
+	clustertest.Equal(t, "incidents", s.count(), 2)
+	clustertest.Equal(t, "topics of the later outage", len(s.newest().Topics.Names), 1)
+}

@@ -19,11 +19,16 @@ const minCrowd = 3
 func (in *Incident) setHeadline() {
 	slices.SortStableFunc(in.Problems, compareProblems)
 	in.describeFirstProblem()
+	together := " together"
+	// The problems may only have been found together, in evenkeel's first poll.
+	if in.OrEarlier {
+		together = ""
+	}
 	switch {
 	case in.isCrowd() && in.Scope == ScopeGroups:
-		in.setWholeHeadline(humanize.Count(in.subjects()) + " consumer groups stopped or fell behind together")
+		in.setWholeHeadline(humanize.Count(in.subjects()) + " consumer groups stopped or fell behind" + together)
 	case in.isCrowd():
-		in.setWholeHeadline(humanize.Count(in.subjects()) + " topics had unusual traffic together")
+		in.setWholeHeadline(humanize.Count(in.subjects()) + " topics had unusual traffic" + together)
 	case in.Scope == scopeReassignment && len(in.Topics.Names) > 1:
 		in.setWholeHeadline("Reassignment of " + cluster.FirstNames(in.Topics.Names).Of("topic"))
 	}
@@ -35,13 +40,28 @@ func (in *Incident) addMissingHeadline() {
 		return
 	}
 	for _, p := range in.Problems {
-		p.OrEarlier = in.OrEarlier && p.Start.Equal(in.Start)
+		in.completeTimes(p)
 	}
 	if in.IsPlanned || in.Scope == scopeTest {
 		in.Headline = in.Whole()
 		return
 	}
 	in.setHeadline()
+}
+
+// completeTimes gives a problem what only its incident has recorded: in 0.10.0 that it may be older, and its end if
+// the incident was abandoned or has ended during a rollback.
+func (in *Incident) completeTimes(p *Problem) {
+	if in.OrEarlier && p.Start.Equal(in.Start) {
+		p.OrEarlier = true
+	}
+	if p.End.IsZero() {
+		p.End = in.End
+		p.EndedAfter = in.EndedAfter
+	}
+	if !p.End.IsZero() {
+		p.Current = ""
+	}
 }
 
 // compareProblems puts the headline first: a problem that has alerted, else one that is still open, else the longest.
@@ -141,9 +161,7 @@ func (in *Incident) describeFirstProblem() {
 func (in *Incident) countOthers() string {
 	first := in.Problems[0]
 	others := map[cluster.ProblemKey]bool{}
-	isOngoing := false
 	for _, p := range in.Problems[1:] {
-		isOngoing = isOngoing || p.End.IsZero()
 		isCatchUp := p.Key == cluster.KeyReplicasLag && p.severity() == cluster.SeverityInfo
 		if p.Key != first.Key && !p.isEffect() && !isCatchUp {
 			others[p.Key] = true
@@ -154,7 +172,7 @@ func (in *Incident) countOthers() string {
 	if len(others) > 0 && !first.isEffect() {
 		parts = append(parts, "and "+humanize.Plural(len(others), "more problem", "more problems"))
 	}
-	if isOngoing && !first.End.IsZero() {
+	if in.End.IsZero() && !first.End.IsZero() {
 		parts = append(parts, "recovery not complete")
 	}
 	if len(parts) == 0 {

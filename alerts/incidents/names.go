@@ -15,12 +15,10 @@ const (
 // add adds a name, and reports whether there was room for it.
 func (n *Names) add(name string) bool {
 	i, found := slices.BinarySearch(n.Names, name)
-	if !found && len(n.Names) >= maxNames {
-		return false
+	if found || len(n.Names) >= maxNames {
+		return found
 	}
-	if !found {
-		n.Names = slices.Insert(n.Names, i, name)
-	}
+	n.Names = slices.Insert(n.Names, i, name)
 	return true
 }
 

@@ -89,9 +89,8 @@ type Notification struct {
 // pass adds one poll to a record.
 type pass struct {
 	*Record
-	s            *cluster.Snapshot
-	now          time.Time
-	isFirstShard bool
+	s   *cluster.Snapshot
+	now time.Time
 	// restarting contains the nodes that are down or catching up.
 	restarting []string
 	// linked contains the incident that each link leads to.
@@ -113,18 +112,17 @@ func (r *Record) Observe(s *cluster.Snapshot, isFirstShard bool) []Notification 
 		r.firing = map[alertKey]*firing{}
 	}
 	p := &pass{
-		Record:       r,
-		s:            s,
-		now:          s.Finished,
-		isFirstShard: isFirstShard,
-		restarting:   restartingNodes(s),
-		linked:       map[link]*live{},
-		isOvertaken:  map[findingKey]bool{},
-		isBlind:      map[*live]bool{},
+		Record:      r,
+		s:           s,
+		now:         s.Finished,
+		restarting:  restartingNodes(s),
+		linked:      map[link]*live{},
+		isOvertaken: map[findingKey]bool{},
+		isBlind:     map[*live]bool{},
 	}
 	p.noteJump()
 	p.noteStart()
-	findings := p.find()
+	findings := p.find(isFirstShard)
 	p.updateMembers(findings)
 	p.updateAlerts(findings)
 	p.updateIncidents()
@@ -228,13 +226,7 @@ func (r *Record) Abandon(now time.Time, why string) {
 		if in.End.IsZero() {
 			in.End = now
 			in.EndedAfter = r.LastPoll
-		}
-		for _, p := range in.Problems {
-			if p.End.IsZero() {
-				p.End = now
-				p.EndedAfter = r.LastPoll
-				p.Current = ""
-			}
+			in.Open = 0
 		}
 		// A bug may have left it half updated.
 		if len(in.Problems) > 0 {
