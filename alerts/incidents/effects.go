@@ -61,6 +61,9 @@ func (p *pass) addEffects(all []*finding) []*finding {
 }
 
 func (e *effects) addCause(f *finding) {
+	if isAbsent(f.Problem) {
+		return
+	}
 	e.byKey[f.Key] = later(e.byKey[f.Key], f)
 	// A slow broker or a filling disk takes no replica out of service.
 	if f.Size == 0 && f.Key.Kind != cluster.KindBroker {
@@ -86,6 +89,9 @@ func later(a, b *finding) *finding {
 func (e *effects) attributeGroups(all []*finding) {
 	outages := map[string]*cluster.Problem{}
 	for i := range e.s.Problems {
+		if isAbsent(&e.s.Problems[i]) {
+			continue
+		}
 		for _, name := range e.s.Problems[i].WaitingGroups {
 			outages[name] = &e.s.Problems[i]
 		}

@@ -82,3 +82,21 @@ func TestIncidentsOfOldReleaseAreCompleted(t *testing.T) {
 	clustertest.Equal(t, "crowd", list.Incidents[1].Title, "3 consumer groups stopped or fell behind")
 	clustertest.Equal(t, "archived", list.Incidents[2].Headline.Duration(list.LastPoll), "at least 5 min")
 }
+
+func TestRecurringProblemHasEndedWhileItIsAbsent(t *testing.T) {
+	s := newScene(t)
+	present := s.down(1, alert.Offline)
+	present.WaitingGroups = []string{"g"}
+	absent := present
+	absent.Recurrence = &cluster.Recurrence{IsAbsent: true}
+	s.polls(2*time.Minute, present)
+	s.polls(2*time.Minute, absent)
+	s.want(Filter{}, "Broker 1 is down (recovery not complete), 2 min: KafkaOfflinePartitions fired")
+	s.restart(0)
+	s.polls(2*time.Minute, present)
+	s.want(Filter{}, "Broker 1 is down (2 times), 5 min so far with breaks: KafkaOfflinePartitions fired")
+	s.polls(5*time.Minute, absent)
+	s.polls(time.Minute)
+	s.want(Filter{}, "Broker 1 is down (2 times), 6 min with breaks: KafkaOfflinePartitions fired")
+	clustertest.Equal(t, "the group has waited", s.List(Filter{Group: "g"}).Incidents[0].Headline.Duration(s.now()), "6 min with breaks")
+}

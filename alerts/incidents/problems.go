@@ -104,7 +104,7 @@ func (p *pass) ownerOf(key cluster.ProblemKey) string {
 func (p *pass) keepTexts(m *member, f *finding) {
 	known := m.known
 	isNew := known.Title == ""
-	if !isNew && !f.Observed {
+	if !isNew && !f.IsPresent() {
 		return
 	}
 	if text := f.WithSteadyTexts().Text; text != m.text {
