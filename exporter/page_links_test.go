@@ -151,3 +151,24 @@ func TestRunbookOmitsProblemOfOtherOwner(t *testing.T) {
 		expect(t, e, link+"&owner=search", "--delete --group GROUP", "did not find this problem for owner search", "!Latest incident")
 	})
 }
+
+func TestRunbookOmitsTopicOfOtherOwner(t *testing.T) {
+	const owners = `{clusters: [{name: a, zookeeper: {servers: ["127.0.0.1:1"]},
+		owners: [{name: payments, topics: ^t$}, {name: search, topics: docs}]}]}`
+	e := newExporter(t, owners, Options{})
+	down := firingProblem(cluster.BrokerKey(1), alert.Offline.Name)
+	down.Effects = []cluster.Effect{{Text: "1 partition is offline", Names: []string{"t-0"}}}
+	showProblems(e, down)
+	const link = "/runbooks/KafkaOfflinePartitions?cluster=a&problem=broker+1"
+	expect(t, e, link, "--topic t ", "!--topic TOPIC")
+	expect(t, e, link+"&owner=payments", "--topic t ", "!--topic TOPIC")
+	expect(t, e, link+"&owner=search", "Trouble with broker 1", "--topic TOPIC", "!--topic t ")
+}
+
+func TestRunbookGivesRiskNoSeverity(t *testing.T) {
+	e := newExporter(t, oneCluster, Options{})
+	finding := firingProblem(cluster.ProblemKey{Kind: cluster.KindRisk, Subject: "r"}, "KafkaBrokerLossRisk")
+	showProblems(e, laggingGroup("g")).Risks = []cluster.Risk{{Kind: "r", Finding: &finding}}
+	expect(t, e, laggingRunbook+"&problem=risk+r", finding.Text, `!class="severity`)
+	expect(t, e, laggingRunbook+"&problem=group+g", `class="severity`)
+}
