@@ -3,6 +3,7 @@ package exporter
 import (
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/evenkeel/evenkeel/alerts/problems"
@@ -102,4 +103,29 @@ func TestPageDatesRestartAnswers(t *testing.T) {
 	expect(t, e, "/clusters/a/risks", "Based on topic configs from "+read.Format("15:04"))
 	publish(read, true)
 	expect(t, e, "/clusters/a/brokers", "could not be read again", "!>yes")
+}
+
+func TestPageDeniesNoGroupIfSomeWereSkipped(t *testing.T) {
+	e := newExporter(t, oneCluster, Options{})
+	for _, groups := range []*cluster.Groups{{OldUnknown: true}, {OldLimited: true}, {Limited: true}} {
+		s := clustertest.OnePartition(time.Since(clustertest.T0), "up up up")
+		s.Groups = cluster.NewResult(groups)
+		e.watchers[0].Handle(analysis.Result{Snapshot: s})
+		expect(t, e, "/clusters/a/groups/other", "not all groups could be read", "!There is no")
+	}
+}
+
+func TestPageCountsNoTimeFromOldValues(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := newExporter(t, oneCluster, Options{})
+		g := snapshottest.Group("g", cluster.StatusOK, snapshottest.Committed(1))
+		g.CommitsChanged = time.Now().Add(-5 * time.Second)
+		g.ExpectedCatchUp = time.Now().Add(time.Minute)
+		g.ExpectedLoss = map[string]time.Time{"t": time.Now().Add(time.Minute)}
+		e.watchers[0].Handle(analysis.Result{Snapshot: snapshottest.Groups(g)})
+		expect(t, e, "/clusters/a/groups/g", "<dd>5 s ago", "Catches up", "Loses messages")
+		time.Sleep(time.Hour)
+		e.watchers[0].Handle(blindPoll())
+		expect(t, e, "/clusters/a/groups/g", "<dd>5 s before that poll", "!Catches up", "!Loses messages")
+	})
 }
