@@ -129,3 +129,18 @@ func TestPageCountsNoTimeFromOldValues(t *testing.T) {
 		expect(t, e, "/clusters/a/groups/g", "<dd>5 s before that poll", "!Catches up", "!Loses messages")
 	})
 }
+
+func TestLostQuorumResolvesNoController(t *testing.T) {
+	e := newExporter(t, oneCluster, Options{})
+	missing := []cluster.Problem{{Key: cluster.KeyVoters, Severity: cluster.SeverityWarning, Text: "Controller 3 is missing", OrEarlier: true}}
+	lost := blindPoll()
+	lost.Resolved = missing
+	e.watchers[0].Handle(lost)
+	expect(t, e, "/", "no longer checked: Controller 3", "!resolved")
+
+	back := blindPoll()
+	back.Snapshot.Quorum = cluster.NewResult(&cluster.Quorum{})
+	back.Resolved = missing
+	e.watchers[0].Handle(back)
+	expect(t, e, "/", "resolved: Controller 3")
+}
