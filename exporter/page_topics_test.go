@@ -46,6 +46,27 @@ func TestPageSaysWhenSubjectWasDeleted(t *testing.T) {
 	}, "3.9", "4.4")
 }
 
+func TestPagesShowChanges(t *testing.T) {
+	watchWithState(t, func(t *testing.T, o *oneFlag) {
+		time.Sleep(time.Minute)
+		o.change(func() {
+			o.CreateTopic("clicks", 1, 3)
+			o.Topics["orders"].AllowsUnclean = true
+			o.Topics["orders"].IsThrottled = true
+		})
+		time.Sleep(6 * time.Minute)
+		const changed = "Topic orders had unclean.leader.election.enable changed from false to true"
+		for range 2 {
+			expect(t, o.e, "/clusters/a/topics/clicks", "Topic clicks was created", "!"+changed)
+			expect(t, o.e, "/clusters/a/topics/orders", changed)
+			expect(t, o.e, "/clusters/a/groups/reports", changed, "!was created")
+			expect(t, o.e, "/api/v1/history/a", "!throttled.replicas changed", "!orders was created")
+			o.stop()
+			o.watch(config.Shard{}, "")
+		}
+	}, "3.9", "4.4")
+}
+
 func TestBurstOfDeletionsIsOneEvent(t *testing.T) {
 	watchWithState(t, func(t *testing.T, o *oneFlag) {
 		o.change(func() {
@@ -74,7 +95,7 @@ func TestHiddenSubjectsAreNotDeleted(t *testing.T) {
 				o.Denied[simulation.Resource{Kind: "group", Name: "reports"}] = isDenied
 			})
 			time.Sleep(10 * time.Minute)
-			expect(t, o.e, "/api/v1/history/a", "!deleted")
+			expect(t, o.e, "/api/v1/history/a", "!deleted", "!created", "!changed from", "!replaced")
 		}
 		o.stop()
 		o.change(func() {

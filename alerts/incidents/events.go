@@ -16,9 +16,9 @@ const (
 	maxEventBytes  = 1000
 	// maxEventNames limits the topics and the groups of one event.
 	maxEventNames = 100
-	// maxNamedChanges is how many events of topics, and how many of groups, a full list keeps. Where tests or tools
-	// delete them all day, they would push out the events of brokers.
-	maxNamedChanges = 40
+	// maxChanges limits the changes of topics, and those of groups. They do not count towards maxEvents, so that they
+	// never push out the events of brokers.
+	maxChanges = 100
 	// busyHour is the number of events above which an hour is summarized before older events are dropped.
 	busyHour = 30
 	// eventMargin is how long before or after an incident an event may be related to it, as an announcement or an election.
@@ -46,8 +46,11 @@ type Event struct {
 	Topics []string `json:"topics,omitempty"`
 	// Groups holds the names of up to 100 groups that a detected change is about.
 	Groups []string `json:"groups,omitempty"`
-	// Change is what happened to these topics or groups: `deleted`.
+	// Change is what happened to these topics or groups: `created`, `deleted`, `partitions`, `config` or `members`. It is
+	// `broker_default`, without any topics, for a config that topics inherit.
 	Change cluster.Change `json:"change,omitempty"`
+	// Detail describes the change after the name of one topic or group, as in `grew from 3 to 6 partitions`.
+	Detail string `json:"detail,omitempty"`
 
 	// summarized is the number of events that this one replaces.
 	summarized int
@@ -67,8 +70,7 @@ const (
 func (r *Record) AddEvent(e Event) {
 	e.Text = cut(e.Text, maxEventBytes)
 	e.Brokers = slices.Compact(slices.Sorted(slices.Values(e.Brokers)))
-	e.Topics = slices.Clone(e.Topics[:min(len(e.Topics), maxEventNames)])
-	e.Groups = slices.Clone(e.Groups[:min(len(e.Groups), maxEventNames)])
+	e.Detail = shorten(e.Detail)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	i := len(r.events)
@@ -78,6 +80,9 @@ func (r *Record) AddEvent(e Event) {
 	if slices.ContainsFunc(r.events[:i], func(known Event) bool { return known.At.Equal(e.At) && known.Text == e.Text }) {
 		return
 	}
+	r.addNewChange(e)
+	e.Topics = slices.Clone(e.Topics[:min(len(e.Topics), maxEventNames)])
+	e.Groups = slices.Clone(e.Groups[:min(len(e.Groups), maxEventNames)])
 	r.events = slices.Insert(r.events, i, e)
 	r.limitEvents()
 	isTaken := false
@@ -119,7 +124,7 @@ func (in *live) isRelated(e Event) bool {
 	if e.Kind == "" || in.Scope != ScopeCluster {
 		return false
 	}
-	// Topics and groups come and go without any effect on the cluster.
+	// A change only belongs to the incidents of its topics or groups. See addChange.
 	if e.Change != "" {
 		return false
 	}
@@ -138,34 +143,39 @@ func (in *live) hasEvent(e Event) bool {
 	return slices.ContainsFunc(in.Timeline, func(known Entry) bool { return known.At.Equal(e.At) && known.Text == shorten(e.Text) })
 }
 
-// limitEvents makes room at the cost of frequent changes to groups and topics, of the busiest hour, or else of the oldest events.
+// limitEvents drops the oldest changes of topics and groups. For other events, it makes room at the cost of the busiest
+// hour, or else of the oldest ones.
 func (r *Record) limitEvents() {
-	if len(r.events) > maxEvents {
-		r.dropOldestChange(func(e Event) bool { return len(e.Groups) > 0 })
-	}
-	if len(r.events) > maxEvents {
-		r.dropOldestChange(func(e Event) bool { return len(e.Topics) > 0 })
-	}
-	for len(r.events) > maxEvents {
+	r.keepNewest(maxChanges, isGroupChange)
+	r.keepNewest(maxChanges, isTopicChange)
+	for r.countEvents(isNoChange) > maxEvents {
 		hour := r.busiestHour()
 		if len(hour) <= busyHour {
 			break
 		}
 		r.summarizeOne(hour)
 	}
-	r.events = slices.Delete(r.events, 0, max(len(r.events)-maxEvents, 0))
+	r.keepNewest(maxEvents, isNoChange)
 }
 
-// dropOldestChange removes the oldest of some events if there are more than maxNamedChanges of them.
-func (r *Record) dropOldestChange(matches func(Event) bool) {
-	var indexes []int
-	for i, e := range r.events {
+func isGroupChange(e Event) bool { return e.Change != "" && len(e.Groups) > 0 }
+func isTopicChange(e Event) bool { return e.Change != "" && len(e.Groups) == 0 }
+func isNoChange(e Event) bool    { return e.Change == "" }
+
+func (r *Record) countEvents(matches func(Event) bool) (n int) {
+	for _, e := range r.events {
 		if matches(e) {
-			indexes = append(indexes, i)
+			n++
 		}
 	}
-	if len(indexes) > maxNamedChanges {
-		r.events = slices.Delete(r.events, indexes[0], indexes[0]+1)
+	return n
+}
+
+// keepNewest removes the oldest of some events until they are within a limit.
+func (r *Record) keepNewest(limit int, matches func(Event) bool) {
+	for range r.countEvents(matches) - limit {
+		i := slices.IndexFunc(r.events, matches)
+		r.events = slices.Delete(r.events, i, i+1)
 	}
 }
 
@@ -173,8 +183,8 @@ func (r *Record) dropOldestChange(matches func(Event) bool) {
 func (r *Record) busiestHour() (busiest []int) {
 	byHour := map[time.Time][]int{}
 	for i, e := range r.events {
-		// A command would be added again.
-		if e.Kind == EventCommand || e.summarized > 0 {
+		// A command would be added again, and changes have their own limit.
+		if e.Kind == EventCommand || e.Change != "" || e.summarized > 0 {
 			continue
 		}
 		byHour[e.hour()] = append(byHour[e.hour()], i)
@@ -250,8 +260,8 @@ func (r *Record) Recent(now time.Time) Recent {
 	}
 	slices.Reverse(recent.Events)
 	slices.Reverse(recent.Downtimes)
-	if len(r.events) >= maxEvents {
-		recent.FullSince = r.events[0].At
+	if r.countEvents(isNoChange) >= maxEvents {
+		recent.FullSince = r.events[slices.IndexFunc(r.events, isNoChange)].At
 	}
 	return recent
 }

@@ -144,8 +144,8 @@ func TestDeletionsDoNotPushOutOtherEvents(t *testing.T) {
 		r.AddEvent(Event{At: now, Text: "group", Change: cluster.ChangeDeleted, Groups: []string{fmt.Sprint(i)}})
 	}
 	recent := r.Recent(now)
-	clustertest.Equal(t, "oldest event", recent.Events[maxEvents-1].Text, "Broker 1 restarted")
-	clustertest.Equal(t, "names", len(recent.Events[maxEvents-2].Topics), maxEventNames)
+	clustertest.Equal(t, "oldest event", recent.Events[maxChanges+1].Text, "Broker 1 restarted")
+	clustertest.Equal(t, "names", len(recent.Events[maxChanges].Topics), maxEventNames)
 	at, _ := recent.Deletion(cluster.SubjectTopic, "orders")
 	clustertest.Equal(t, "deletion of the topic", at, clustertest.T0)
 	_, found := recent.Deletion(cluster.SubjectGroup, "orders")

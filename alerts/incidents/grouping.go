@@ -235,7 +235,7 @@ func (in *live) absorb(other *live) {
 	}
 	for _, e := range other.Timeline {
 		// Both may have the same event.
-		if !slices.Contains(in.Timeline, e) {
+		if !slices.ContainsFunc(in.Timeline, e.isSame) {
 			in.add(e)
 		}
 	}

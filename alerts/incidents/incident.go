@@ -206,6 +206,10 @@ type Entry struct {
 	Problem cluster.ProblemKey `json:"problem,omitzero"`
 	// Omitted is the number of entries that this one replaces.
 	Omitted int `json:"omitted,omitempty"`
+	// Change is set for a change of a topic or group, with the same values as in an event.
+	Change cluster.Change `json:"change,omitempty"`
+	// Owners holds the owner of that topic or group, and those of the incident's groups that read the topic.
+	Owners []string `json:"owners,omitempty"`
 }
 
 // EntryKind is the kind of an entry in a timeline.

@@ -51,6 +51,7 @@ func (f *Filter) narrowToOwner(in *Incident) *Incident {
 	if len(own) < len(in.Problems) || in.MoreProblems > 0 {
 		out.Timeline = out.ownTimeline()
 	}
+	out.Timeline = slices.DeleteFunc(slices.Clone(out.Timeline), func(e Entry) bool { return !e.concerns(f.Owner) })
 	// An owner has the same view of the cluster's faults as everybody else.
 	isShared := in.Scope != ScopeGroups && in.Scope != ScopeTopics
 	if isShared {

@@ -124,6 +124,7 @@ func (r *Record) Observe(s *cluster.Snapshot, isFirstShard bool) []Notification 
 	p.noteStart()
 	findings := p.find(isFirstShard)
 	p.updateMembers(findings)
+	p.addEarlierChanges(findings)
 	p.updateAlerts(findings)
 	p.updateIncidents()
 	p.updateTests()

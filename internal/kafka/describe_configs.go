@@ -13,11 +13,12 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// MinISRKey is the only topic config whose source matters, because each leader enforces its own default. If a topic
-// inherits the value from the broker, TopicConfigs also returns it as InheritedMinISRKey.
+// If a topic inherits a config from the broker, TopicConfigs also returns its value under a key with InheritedPrefix.
+// That matters most for min.insync.replicas, because each leader enforces its own default.
 const (
+	InheritedPrefix    = "inherited "
 	MinISRKey          = "min.insync.replicas"
-	InheritedMinISRKey = "inherited " + MinISRKey
+	InheritedMinISRKey = InheritedPrefix + MinISRKey
 )
 
 // TopicConfigs returns the effective values of some settings for each topic, in one request.
@@ -96,8 +97,8 @@ func describeConfigs(
 				found[config.Name] = ""
 			case config.Value != nil:
 				found[config.Name] = *config.Value
-				if config.Name == MinISRKey && isInherited(config) {
-					found[InheritedMinISRKey] = *config.Value
+				if kind == kmsg.ConfigResourceTypeTopic && isInherited(config) {
+					found[InheritedPrefix+config.Name] = *config.Value
 				}
 			}
 		}

@@ -1,13 +1,11 @@
 package activity
 
 import (
-	"maps"
 	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/util/humanize"
 )
 
 // minGroupAbsence is how long a group must be missing to count as deleted. A coordinator that has just moved may lack a
@@ -28,27 +26,10 @@ func (d *Deletions) Update(s, previous *cluster.Snapshot, owners config.Owners) 
 		d.missingSince = nil
 		return nil
 	}
-	var events []cluster.Event
-	for _, topics := range splitByOwner(s.RemovedTopics, owners.OfTopic) {
-		events = append(events, cluster.Event{Text: describeDeletion("Topic", topics), Topics: topics, Change: cluster.ChangeDeleted})
-	}
-	for _, groups := range splitByOwner(d.deletedGroups(s, previous), owners.OfGroup) {
-		events = append(events, cluster.Event{Text: describeDeletion("Group", groups), Groups: groups, Change: cluster.ChangeDeleted})
-	}
-	return events
-}
-
-// splitByOwner keeps the names of other teams out of the events that a team sees.
-func splitByOwner(names []string, ownerOf func(string) string) (lists [][]string) {
-	byOwner := map[string][]string{}
-	for _, name := range names {
-		owner := ownerOf(name)
-		byOwner[owner] = append(byOwner[owner], name)
-	}
-	for _, owner := range slices.Sorted(maps.Keys(byOwner)) {
-		lists = append(lists, byOwner[owner])
-	}
-	return lists
+	return slices.Concat(
+		topicDeletion.eventsFor(s.RemovedTopics, owners.OfTopic),
+		groupDeletion.eventsFor(d.deletedGroups(s, previous), owners.OfGroup),
+	)
 }
 
 func (d *Deletions) deletedGroups(s, previous *cluster.Snapshot) (deleted []string) {
@@ -76,15 +57,4 @@ func (d *Deletions) deletedGroups(s, previous *cluster.Snapshot) (deleted []stri
 	}
 	slices.Sort(deleted)
 	return deleted
-}
-
-func describeDeletion(noun string, all []string) string {
-	var names cluster.Names
-	for _, name := range all {
-		names.Add(humanize.Printable(name))
-	}
-	if names.Count == 1 {
-		return names.Of(noun) + " was deleted"
-	}
-	return names.Of(noun) + " were deleted"
 }

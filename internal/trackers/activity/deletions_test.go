@@ -1,7 +1,6 @@
 package activity
 
 import (
-	"fmt"
 	"testing"
 	"time"
 
@@ -36,9 +35,4 @@ func TestDeletions(t *testing.T) {
 	clustertest.Equal(t, "missing again", poll(50, nothing), 0)
 	clustertest.Equal(t, "deleted group", poll(60, nothing), 1)
 	clustertest.Equal(t, "reported once", poll(70, nothing), 0)
-}
-
-func TestDeletionsAreSplitByOwner(t *testing.T) {
-	lists := splitByOwner([]string{"b1", "a1", "b2"}, func(name string) string { return name[:1] })
-	clustertest.Equal(t, "lists", fmt.Sprint(lists), "[[a1] [b1 b2]]")
 }
