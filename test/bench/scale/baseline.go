@@ -24,20 +24,20 @@ func compareWithBaseline(ctx context.Context, binary, dir string, sizes []string
 	if len(sizes) != 1 {
 		return errors.New("-baseline needs one PARTITIONS/GROUPS")
 	}
-	partitions, groups, err := parseSize(sizes[0])
+	sh, err := parseSize(sizes[0])
 	if err != nil {
 		return err
 	}
 	// Both run side by side, so that other load affects them alike. Their polls take turns.
-	interval := pollInterval(2 * partitions)
+	interval := pollInterval(2 * sh.partitions())
 	var baseline footprint
 	var baselineErr error
 	var running sync.WaitGroup
 	running.Go(func() {
-		baseline, baselineErr = measureFootprint(ctx, *baselinePath, dir, partitions, groups, interval)
+		baseline, baselineErr = measureFootprint(ctx, *baselinePath, dir, sh, interval)
 	})
 	time.Sleep(interval / 2)
-	measured, err := measureFootprint(ctx, binary, dir, partitions, groups, interval)
+	measured, err := measureFootprint(ctx, binary, dir, sh, interval)
 	running.Wait()
 	if err := errors.Join(baselineErr, err); err != nil {
 		return err
@@ -58,8 +58,8 @@ func compareWithBaseline(ctx context.Context, binary, dir string, sizes []string
 }
 
 // measureFootprint runs a binary with a simulated cluster of its own.
-func measureFootprint(ctx context.Context, binary, parent string, partitions, groups int, interval time.Duration) (footprint, error) {
-	s, err := simulate(partitions, groups, zones, interval)
+func measureFootprint(ctx context.Context, binary, parent string, sh shape, interval time.Duration) (footprint, error) {
+	s, err := simulate(sh, zones, interval)
 	if err != nil {
 		return footprint{}, err
 	}

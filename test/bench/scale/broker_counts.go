@@ -10,8 +10,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
 const (
@@ -37,7 +35,7 @@ func compareBrokers(ctx context.Context, binary, dir string, sizes []string) err
 	if len(sizes) != 1 {
 		return errors.New("-brokers needs one PARTITIONS/GROUPS")
 	}
-	partitions, groups, err := parseSize(sizes[0])
+	sh, err := parseSize(sizes[0])
 	if err != nil {
 		return err
 	}
@@ -49,7 +47,7 @@ func compareBrokers(ctx context.Context, binary, dir string, sizes []string) err
 	var all []*contender
 	for i, path := range binaries {
 		for _, count := range counts {
-			c, err := startContender(ctx, path, dir, partitions, groups, count)
+			c, err := startContender(ctx, path, dir, sh, count)
 			if err != nil {
 				return err
 			}
@@ -67,7 +65,7 @@ func compareBrokers(ctx context.Context, binary, dir string, sizes []string) err
 	return printCosts(ctx, all)
 }
 
-func startContender(ctx context.Context, binary, parent string, partitions, groups int, count string) (*contender, error) {
+func startContender(ctx context.Context, binary, parent string, sh shape, count string) (*contender, error) {
 	brokers, err := strconv.Atoi(count)
 	if err != nil || brokers < zones || brokers%zones != 0 {
 		return nil, fmt.Errorf("-brokers: %q is not a positive multiple of %d", count, zones)
@@ -76,7 +74,7 @@ func startContender(ctx context.Context, binary, parent string, partitions, grou
 	if err != nil {
 		return nil, err
 	}
-	s, err := simulate(partitions, groups, brokers, defaultInterval)
+	s, err := simulate(sh, brokers, defaultInterval)
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +141,7 @@ func awaitPolls(ctx context.Context, n time.Duration) error {
 
 func cpuTimes(all []*contender) (times []time.Duration, err error) {
 	for _, c := range all {
-		cpu, err := testbed.CPU(c.cmd.Process.Pid)
+		cpu, err := c.cpu()
 		if err != nil {
 			return nil, err
 		}

@@ -1,0 +1,109 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+)
+
+// outagePolls is how many polls each phase measures.
+const outagePolls = 8
+
+// phase is what evenkeel needs while its cluster is healthy, or in an outage.
+type phase struct {
+	footprint
+	stateFile int64
+}
+
+// compareOutages prints a table per size.
+func compareOutages(ctx context.Context, binary, dir string, sizes []string) error {
+	for _, size := range sizes {
+		sh, err := parseSize(size)
+		if err != nil {
+			return err
+		}
+		// Dead groups would take no part in the outage.
+		sh.dead = 0
+		healthy, outage, err := measureOutage(ctx, binary, dir, sh)
+		if err != nil {
+			return fmt.Errorf("%s: %w", size, err)
+		}
+		fmt.Printf("\n| %d partitions, %d groups | healthy | outage | ratio |\n", sh.partitions(), sh.groups)
+		fmt.Println("|---|---|---|---|")
+		printRatio("CPU time per poll", healthy.cpuPerPoll, outage.cpuPerPoll, milliseconds)
+		printRatio("allocations per poll", healthy.allocatedPerPoll, outage.allocatedPerPoll, megabytes)
+		printRatio("live heap", healthy.heap, outage.heap, megabytes)
+		printRatio("peak memory", healthy.peakMemory, outage.peakMemory, megabytes)
+		printRatio("state file", healthy.stateFile, outage.stateFile, megabytes)
+		printRatio("series", int64(healthy.series), int64(outage.series), func(n int64) string { return fmt.Sprint(n) })
+	}
+	return nil
+}
+
+func measureOutage(ctx context.Context, binary, dir string, sh shape) (healthy, outage phase, err error) {
+	sc, err := startScene(ctx, binary, dir, sh)
+	if err != nil {
+		return healthy, outage, err
+	}
+	defer sc.close()
+	if err := sc.awaitPolls(ctx, *warmUpPolls); err != nil {
+		return healthy, outage, err
+	}
+	healthy, err = sc.measurePolls(ctx, outagePolls)
+	if err != nil {
+		return healthy, outage, err
+	}
+	if err := sc.startOutage(ctx); err != nil {
+		return healthy, outage, err
+	}
+	outage, err = sc.measurePolls(ctx, outagePolls)
+	return healthy, outage, err
+}
+
+// measurePolls measures a number of polls and one scrape. The peak memory is the highest since the start.
+func (sc *scene) measurePolls(ctx context.Context, polls int) (p phase, err error) {
+	began := time.Now()
+	before, err := sc.usageBetweenPolls(ctx)
+	if err != nil {
+		return p, err
+	}
+	if err := sc.awaitPolls(ctx, polls-1); err != nil {
+		return p, err
+	}
+	after, err := sc.usageBetweenPolls(ctx)
+	if err != nil {
+		return p, err
+	}
+	p.footprint, err = sc.footprintBetween(before, after, began)
+	if err != nil {
+		return p, err
+	}
+	info, err := os.Stat(filepath.Join(sc.dir, "state.json"))
+	if err != nil {
+		return p, err
+	}
+	p.stateFile = info.Size()
+	return p, nil
+}
+
+func (sc *scene) usageBetweenPolls(ctx context.Context) (u usage, err error) {
+	err = sc.betweenPolls(ctx, func() error {
+		u, err = sc.usage(ctx)
+		return err
+	})
+	return u, err
+}
+
+// betweenPolls calls a function while the next poll is waiting for its first response.
+func (sc *scene) betweenPolls(ctx context.Context, f func() error) error {
+	sc.cluster.gate.Lock()
+	defer sc.cluster.gate.Unlock()
+	if err := sc.awaitPoll(ctx, func() bool { return sc.cluster.waiting.Load() > 0 }); err != nil {
+		return err
+	}
+	return f()
+}

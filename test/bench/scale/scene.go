@@ -1,0 +1,176 @@
+//go:build linux
+
+package main
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+const (
+	// sceneInterval is below a second, because only then may a poll take longer than the interval.
+	sceneInterval = 900 * time.Millisecond
+	// patience limits each wait for evenkeel.
+	patience = 5 * time.Minute
+)
+
+// scene is an evenkeel with owners, objectives and short alert delays, and a simulated cluster that can have an outage.
+type scene struct {
+	*evenkeel
+	cluster      *simulation
+	alertmanager *httptest.Server
+	binary       string
+	dir          string
+	flags        []string
+}
+
+func startScene(ctx context.Context, binary, parent string, sh shape, flags ...string) (*scene, error) {
+	dir, err := os.MkdirTemp(parent, "state")
+	if err != nil {
+		return nil, err
+	}
+	s, err := simulate(sh, zones, sceneInterval)
+	if err != nil {
+		return nil, err
+	}
+	sc := &scene{cluster: s, binary: binary, dir: dir}
+	sc.flags = append(flags, "--config.file="+sc.configFile(), "--log.level=error", "--web.enable-lifecycle")
+	sc.alertmanager = httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body)
+	}))
+	err = sc.writeConfig("^$")
+	if err == nil {
+		sc.evenkeel, err = launch(ctx, binary, dir, sc.flags...)
+	}
+	if err != nil {
+		sc.alertmanager.Close()
+		return nil, errors.Join(err, s.close())
+	}
+	return sc, nil
+}
+
+func (sc *scene) close() {
+	sc.stop()
+	sc.alertmanager.Close()
+	_ = sc.cluster.close()
+}
+
+func (sc *scene) configFile() string { return filepath.Join(sc.dir, "evenkeel.yml") }
+
+// writeConfig writes the configuration file. The pattern of excluded groups lets a reload find a change.
+func (sc *scene) writeConfig(excluded string) error {
+	type object = map[string]any
+	var teams, groupObjectives, topicObjectives []object
+	for i := range sc.cluster.teams {
+		name := sc.cluster.teamName(i)
+		pattern := "^" + name + `\.`
+		teams = append(teams, object{"name": name, "groups": pattern, "topics": pattern})
+		groupObjectives = append(groupObjectives, object{"match": pattern, "max_lag": "5s"})
+		topicObjectives = append(topicObjectives, object{"match": pattern, "max_silence": "30m"})
+	}
+	cluster := object{
+		"name":   "default",
+		"kafka":  object{"brokers": []string{sc.cluster.bootstrap()}},
+		"poll":   object{"interval": sceneInterval.String(), "timeout": patience.String()},
+		"groups": object{"exclude": excluded, "objectives": groupObjectives},
+	}
+	// One team stands for the default configuration, which has neither owners nor topic objectives.
+	if len(teams) > 1 {
+		cluster["owners"] = teams
+		cluster["topics"] = object{"objectives": topicObjectives}
+	}
+	atOnce := object{"for": "1s"}
+	alerts := object{"overrides": object{"KafkaConsumerGroupLagging": atOnce, "KafkaBrokerDown": atOnce}}
+	if *evaluates {
+		alerts["evaluate"] = true
+		alerts["alertmanagers"] = []object{{"url": sc.alertmanager.URL}}
+	}
+	text, err := json.Marshal(object{"clusters": []object{cluster}, "alerts": alerts, "state_file": filepath.Join(sc.dir, "state.json")})
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(sc.configFile(), text, 0o600)
+}
+
+// awaitPolls returns when n further polls have begun.
+func (sc *scene) awaitPolls(ctx context.Context, n int) error {
+	for range n {
+		next := sc.cluster.polls.Load() + 1
+		if err := sc.awaitPoll(ctx, func() bool { return sc.cluster.polls.Load() >= next }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (sc *scene) awaitPoll(ctx context.Context, hasBegun func() bool) error {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	for !hasBegun() {
+		if err := ctx.Err(); err != nil {
+			return fmt.Errorf("wait for a poll of %s: %w", sc.binary, err)
+		}
+		time.Sleep(5 * time.Millisecond)
+	}
+	return nil
+}
+
+// startOutage slows all groups down and stops a third of the brokers. It returns when the groups' alerts are firing.
+func (sc *scene) startOutage(ctx context.Context) error {
+	began := time.Now()
+	sc.cluster.slowSince.Store(&began)
+	sc.cluster.isDown.Store(true)
+	want := sc.cluster.groups - sc.cluster.dead
+	for {
+		if err := sc.awaitPolls(ctx, 5); err != nil {
+			return err
+		}
+		lagging, err := sc.laggingGroups(ctx)
+		if err != nil {
+			return err
+		}
+		if lagging >= want {
+			return sc.awaitPolls(ctx, 3)
+		}
+		if time.Since(began) > patience {
+			return fmt.Errorf("%s reports %d of %d groups as lagging after %v", sc.binary, lagging, want, patience)
+		}
+	}
+}
+
+func (sc *scene) laggingGroups(ctx context.Context) (n int, err error) {
+	body, err := sc.get(ctx, "/metrics")
+	if err != nil {
+		return 0, err
+	}
+	defer body.Close()
+	lines := bufio.NewScanner(body)
+	for lines.Scan() {
+		line := lines.Text()
+		if strings.HasPrefix(line, "kafka_alert_firing{") && strings.Contains(line, `alert="KafkaConsumerGroupLagging"`) {
+			n++
+		}
+	}
+	return n, lines.Err()
+}
+
+// cpu returns the CPU time so far. Unlike /proc, the process' clock resolves less than 10 ms.
+func (e *evenkeel) cpu() (time.Duration, error) {
+	// This is what clock_getcpuclockid(3) returns.
+	clock := int32(^e.cmd.Process.Pid<<3 | 2)
+	var now unix.Timespec
+	err := unix.ClockGettime(clock, &now)
+	return time.Duration(now.Nano()), err
+}
