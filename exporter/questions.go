@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
+	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/commands"
@@ -25,6 +26,29 @@ func (e *Exporter) serveCheck(w http.ResponseWriter, r *http.Request) {
 		}
 		a := commands.NewCheckAnswer(snapshot, runs)
 		a.Report.Instance = hostproc.ProcessName()
+		e.mu.RLock()
+		defer e.mu.RUnlock()
+		a.HasDefaultURL = e.cfg.Web.HasDefaultURL
+		return a
+	})
+}
+
+// serveSelection answers the check command with --owner or --group.
+func (e *Exporter) serveSelection(w http.ResponseWriter, r *http.Request) {
+	arrival := time.Now()
+	query := r.URL.Query()
+	q := commands.SelectionQuestion{WithProgress: query.Has("progress")}
+	q.Owner = query.Get("owner")
+	q.Groups = query["group"]
+	if q.IsEmpty() {
+		http.Error(w, "the parameter owner or group is required", http.StatusBadRequest)
+		return
+	}
+	// A cache would make an old poll look new.
+	w.Header().Set("Cache-Control", "no-store")
+	e.serveLatest(w, r, func(_ *watch.Watcher, snapshot *cluster.Snapshot) any {
+		a := q.Answer(snapshot, arrival)
+		a.Instance = hostproc.ProcessName()
 		e.mu.RLock()
 		defer e.mu.RUnlock()
 		a.HasDefaultURL = e.cfg.Web.HasDefaultURL

@@ -8,8 +8,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/util/humanize"
 )
 
-// ForOwner returns a snapshot without the problems and alert tests of other owners' groups and topics, so its verdict is
-// that of the owner. Problems of the whole cluster stay, but name only the owner's groups. The result shares all other
+// ForOwner returns a snapshot without the problems and alert tests of other owners' groups and topics. For the owner's
+// verdict, see [HealthOf]. Problems of the whole cluster stay, but name only the owner's groups. The result shares all other
 // data with s. The empty name selects everything.
 func ForOwner(s *cluster.Snapshot, owner string) *cluster.Snapshot {
 	if owner == "" {
@@ -20,7 +20,7 @@ func ForOwner(s *cluster.Snapshot, owner string) *cluster.Snapshot {
 	for i := range s.Problems {
 		switch p := &s.Problems[i]; {
 		case ConcernsAllOwners(p.Key):
-			own.Problems = append(own.Problems, withOwnGroups(s, *p, owner))
+			own.Problems = append(own.Problems, withOwnGroups(*p, func(group string) bool { return s.Owners.Groups[group] == owner }))
 		case OwnerOf(s, p.Key) == owner:
 			own.Problems = append(own.Problems, *p)
 		}
@@ -30,8 +30,8 @@ func ForOwner(s *cluster.Snapshot, owner string) *cluster.Snapshot {
 }
 
 // withOwnGroups returns a problem that names only the waiting groups of an owner. Its texts still count all of them.
-func withOwnGroups(s *cluster.Snapshot, p cluster.Problem, owner string) cluster.Problem {
-	isForeign := func(group string) bool { return s.Owners.Groups[group] != owner }
+func withOwnGroups(p cluster.Problem, isOwn func(group string) bool) cluster.Problem {
+	isForeign := func(group string) bool { return !isOwn(group) }
 	p.WaitingGroups = slices.DeleteFunc(slices.Clone(p.WaitingGroups), isForeign)
 	p.Effects = slices.Clone(p.Effects)
 	for i := range p.Effects {

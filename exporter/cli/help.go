@@ -12,6 +12,7 @@ var examples = map[string][]string{
 	"serve": {"--kafka.brokers=kafka1:9092", "--config.file=evenkeel.yml"},
 	"check": {
 		"check --kafka.brokers=kafka1:9092",
+		"check --url=http://evenkeel:9308 --group=billing --wait=10m",
 		"check --url=http://evenkeel:9308 --restart=1 --wait=30m",
 	},
 	"lag":          {"lag --kafka.brokers=kafka1:9092", "lag billing --url=http://evenkeel:9308"},
