@@ -25,10 +25,20 @@ func (p Patterns) combine(key string, combined **regexp.Regexp) (err error) {
 	return nil
 }
 
-// unmatched returns the patterns that match none of the names to which their entry applies.
-func (p Patterns) unmatched(names []string, applies func(name string) bool) (texts []string) {
+// namesBy sorts names by what they belong to.
+func namesBy[K comparable](names []string, keyOf func(name string) K) map[K][]string {
+	all := map[K][]string{}
+	for _, name := range names {
+		key := keyOf(name)
+		all[key] = append(all[key], name)
+	}
+	return all
+}
+
+// unmatched returns the patterns that match none of the names that a filter includes.
+func (p Patterns) unmatched(names []string, f Filter) (texts []string) {
 	for _, pattern := range p {
-		if !slices.ContainsFunc(names, func(name string) bool { return pattern.MatchString(name) && applies(name) }) {
+		if !slices.ContainsFunc(names, func(name string) bool { return pattern.MatchString(name) && f.Match(name) }) {
 			texts = append(texts, pattern.String())
 		}
 	}
