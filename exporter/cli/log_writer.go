@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// logBuffer is how many log lines wait for a reader that is slow.
-	logBuffer = 1000
+	// logBuffer is how many log lines wait for a reader that is slow. It holds the summarized bursts of many clusters.
+	logBuffer = 10_000
 	// logFlushTimeout limits how long evenkeel waits for the log when it stops.
 	logFlushTimeout = time.Second
 )
