@@ -237,6 +237,17 @@ func TestWaitOutlastsChanges(t *testing.T) {
 		p.check(ofGroup("billing-v2", 10*time.Minute), "waiting: group not found", "exit 0")
 		p.check(ofGroup("billing-v3", time.Minute), "exit 3")
 	})
+	withPipeline(t, "new group of an owner fails", func(p *pipeline) {
+		var added *simulation.Group
+		p.change(func() { added = p.AddGroup("billing-v2", "orders") })
+		p.after(30*time.Second, func() { added.Run(0, 0) })
+		time.Sleep(2 * time.Minute)
+		opts := ofOwner("payments")
+		opts.Wait = 3 * time.Minute
+		p.check(opts, "group billing-v2", "exit 2")
+		time.Sleep(time.Hour)
+		p.check(opts, "exit 0")
+	})
 	withPipeline(t, "restart", func(p *pipeline) {
 		time.AfterFunc(20*time.Second, func() {
 			p.instances.Store(&[]*Exporter{})

@@ -2,6 +2,7 @@ package commands
 
 import (
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -20,8 +21,7 @@ type groupProgress struct {
 	// IsOnTime is true if the group is known to meet its objective, or has none.
 	IsOnTime bool `json:"on_time"`
 	// IsOptional is true if nobody expects the group to be running now.
-	IsOptional     bool `json:"optional"`
-	WasUsedBriefly bool `json:"used_briefly"`
+	IsOptional bool `json:"optional"`
 	// Partitions is keyed by the name of the partition.
 	Partitions map[string]partitionProgress `json:"partitions"`
 }
@@ -35,15 +35,13 @@ type partitionProgress struct {
 
 func newGroupProgress(s *cluster.Snapshot, g *cluster.Group) *groupProgress {
 	isOverdue := g.MaxLag > 0 && g.Waited.Duration() > g.MaxLag
-	isBetweenRuns := g.Members == 0 && g.UsualWait > 0
 	p := &groupProgress{
 		IsRebalancing:    g.State.IsRebalancing(),
 		KeepsRebalancing: g.KeepsRebalancing || g.Symptom == cluster.CrashLoop,
 		IsUnassigned:     g.Members > 0 && cluster.ConsumesTopics(g.Protocol) && g.Idle == g.Members,
 		IsLate:           isOverdue || !g.LateSince.IsZero(),
 		IsOnTime:         g.MaxLag == 0 || g.Waited.Known(),
-		IsOptional:       !g.Alerts() || isBetweenRuns,
-		WasUsedBriefly:   g.WasUsedBriefly,
+		IsOptional:       isOptional(g, s.Finished),
 		Partitions:       map[string]partitionProgress{},
 	}
 	for i := range g.Clients {
@@ -71,6 +69,15 @@ func newGroupProgress(s *cluster.Snapshot, g *cluster.Group) *groupProgress {
 		}
 	}
 	return p
+}
+
+func isOptional(g *cluster.Group, now time.Time) bool {
+	// A new group whose consumers have just failed looks like one that somebody has only tried out.
+	if g.WasUsedBriefly && !g.Quiet && now.Sub(g.MembersSeen) < time.Hour {
+		return false
+	}
+	isBetweenRuns := g.Members == 0 && g.UsualWait > 0
+	return !g.Alerts() || isBetweenRuns
 }
 
 // countWaiting returns the lag without what no consumer will ever commit, or -1.

@@ -50,7 +50,7 @@ func (d *deployment) judge(a *SelectionAnswer) {
 		if a.polled.After(t.last.at) {
 			t.observe(groupPoll{a.polled, g.Progress, g.Members != nil && *g.Members > 0})
 		}
-		if d.isRequired(t, g.Progress) {
+		if d.isRequired(g.Progress) {
 			g.WaitingFor = t.obstacle()
 		}
 	}
@@ -60,13 +60,7 @@ func (d *deployment) judge(a *SelectionAnswer) {
 	}
 }
 
-func (d *deployment) isRequired(t *groupTrial, p *groupProgress) bool {
-	// A new group whose consumers have crashed looks like one that somebody has only tried out.
-	if p.WasUsedBriefly && t.hadMembers {
-		return true
-	}
-	return d.areNamed || !p.IsOptional
-}
+func (d *deployment) isRequired(p *groupProgress) bool { return d.areNamed || !p.IsOptional }
 
 // checkHasGroups returns an error if there is no group to wait for, because a pass would then prove nothing.
 func (d *deployment) checkHasGroups(answers []*SelectionAnswer) error {
@@ -75,7 +69,7 @@ func (d *deployment) checkHasGroups(answers []*SelectionAnswer) error {
 			if g.Progress == nil && a.Verdict != cluster.Healthy {
 				return nil
 			}
-			if g.Progress != nil && d.isRequired(d.groups[clusterGroup{a.Cluster, g.Group}], g.Progress) {
+			if g.Progress != nil && d.isRequired(g.Progress) {
 				return nil
 			}
 		}
@@ -94,7 +88,6 @@ type groupPoll struct {
 type groupTrial struct {
 	steadyTime time.Duration
 	last       groupPoll
-	hadMembers bool
 	// firstEnds has the end of each partition when it was first seen. Without a commit, only later messages count as waiting.
 	firstEnds map[string]int64
 	// samples are the polls in which the current members had just committed, or had nothing to read. The lag in other polls
@@ -108,7 +101,6 @@ func (t *groupTrial) observe(now groupPoll) {
 	t.countUncommitted(now)
 	before := t.last
 	t.last = now
-	t.hadMembers = t.hadMembers || now.hasMembers
 	if before.groupProgress != nil && !hasSameMembers(before, now) {
 		t.samples = nil
 	}
