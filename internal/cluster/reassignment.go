@@ -17,8 +17,8 @@ type Reassignment struct {
 	Replicas []int32 `json:"replicas"`
 	// Awaited are the replicas that must join the ISR before the move ends.
 	Awaited []int32 `json:"awaited,omitempty"`
-	// NeverInSync are the new replicas that have not joined the ISR yet. It is only set up to Kafka 2.3, which does not
-	// record them.
+	// NeverInSync are the new replicas that have not joined the ISR yet. Kafka 2.3 and earlier do not record them, and
+	// later releases show them only in the list of reassignments.
 	NeverInSync []int32 `json:"never_in_sync,omitempty"`
 	// Copying is the lowest number of awaited replicas so far.
 	Copying int `json:"copying"`

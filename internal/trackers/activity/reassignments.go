@@ -51,6 +51,29 @@ func AddReassignments(s, previous *cluster.Snapshot, requested cluster.Reassignm
 	}
 }
 
+// KeepNewReplicas marks the replicas that reassignments were adding when their list could last be read. Otherwise they
+// would look like followers that have just fallen behind.
+func KeepNewReplicas(s *cluster.Snapshot, before []cluster.Reassignment) {
+	metadata, ok := s.Metadata.Get()
+	if !ok || metadata.StatesUnknown || !metadata.ReassignmentsUnknown {
+		return
+	}
+	for _, move := range before {
+		p := metadata.Topic(move.Topic).Partition(move.Partition)
+		if p == nil || p.Reassigning || !p.HasReplicas(move.Replicas) {
+			continue
+		}
+		if adding := outsideISR(p, move.NeverInSync); len(adding) > 0 {
+			p.Reassigning = true
+			p.Adding = adding
+		}
+	}
+}
+
+func outsideISR(p *cluster.Partition, replicas []int32) []int32 {
+	return slices.DeleteFunc(slices.Clone(replicas), p.InISR)
+}
+
 // wasRemoved reports whether an earlier reassignment has removed a replica since the previous poll. The controller
 // increases the leader epoch with each write to the state znode, and a leader that drops a lagging follower does not.
 func wasRemoved(s, previous *cluster.Snapshot, old, p *cluster.Partition, replica int32) bool {
@@ -95,7 +118,13 @@ func FollowReassignments(
 	}
 	// The list may stay unreadable, for example after a migration that has replaced the znodes with a denied request.
 	if metadata.ReassignmentsUnknown {
-		return slices.DeleteFunc(slices.Clone(before), func(move cluster.Reassignment) bool { return hasEnded(move, metadata, znode) })
+		kept := slices.DeleteFunc(slices.Clone(before), func(move cluster.Reassignment) bool { return hasEnded(move, metadata, znode) })
+		for i, move := range kept {
+			if !move.IsIgnored {
+				kept[i].NeverInSync = outsideISR(metadata.Topic(move.Topic).Partition(move.Partition), move.NeverInSync)
+			}
+		}
+		return kept
 	}
 	all := slices.Concat(runningMoves(s, requested, before), ignoredMoves(s, znode, before))
 	slices.SortStableFunc(all, func(a, b cluster.Reassignment) int { return a.Compare(b.PartitionName) })
@@ -163,9 +192,7 @@ func runningMoves(s *cluster.Snapshot, requested cluster.Reassignments, before [
 		name := cluster.PartitionName{Topic: t.Name, Partition: p.ID}
 		move := cluster.Reassignment{PartitionName: name, Replicas: p.Replicas, Copying: len(p.Replicas), Progressed: s.Finished}
 		move, _ = findMove(move, before)
-		if requested[name] != nil {
-			move.NeverInSync = p.Adding
-		}
+		move.NeverInSync = outsideISR(p, p.Adding)
 		if p.State == cluster.StateRecorded {
 			isAwaited := func(id int32) bool { return slices.Contains(p.Adding, id) || slices.Contains(requested[name], id) }
 			move.Awaited = slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return p.InISR(id) || !isAwaited(id) })
