@@ -18,7 +18,7 @@
 //   - A failure is masked while a worse condition replaces it: an offline partition cannot reject writes.
 //   - Harm is a failure that may make clients fail. An [Outage] is harm without a break, and has one clock. A break
 //     is a poll that shows the partitions, and no harm that is still within the built-in delay of its alert.
-//   - An alert is firing for as long as Alertmanager may know it, which is [KeepFiring] beyond its last poll.
+//   - An alert is firing for as long as Alertmanager may know it, which is [KeepFiring] beyond the first poll without it.
 //
 // The rules decide with these:
 //

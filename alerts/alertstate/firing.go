@@ -24,6 +24,8 @@ type firing struct {
 	First  time.Time `json:"first"`
 	Last   time.Time `json:"last"`
 	Report report    `json:"report,omitzero"`
+	// Inactive is the first poll after Last, or zero if there has been none.
+	Inactive time.Time `json:"inactive,omitzero"`
 	// IsLater is true if the alert fired for a failure that had begun behind other alerts.
 	IsLater bool `json:"later,omitempty"`
 	// IsStaying is true if the alert has last fired only for other stages.
@@ -38,7 +40,25 @@ func (r *round) hasResolved(f *firing) bool {
 	if own.Disabled || r.table[f.Name].Disabled || r.now.Before(dueAt(f.Report.Start, own)) || r.now.Before(f.First) {
 		return true
 	}
-	return !r.isActive(f) && r.now.Sub(f.Last) > stillFiring
+	if r.isActive(f) || r.now.Sub(f.Last) <= stillFiring {
+		return false
+	}
+	// Until a poll has resolved the alert, a failure that is due in this one would continue it without a notification.
+	return r.wasStopped() || r.polled.Sub(f.Inactive) >= KeepFiring
+}
+
+// wasStopped reports whether evenkeel has been away for longer than a restart takes.
+func (r *round) wasStopped() bool { return r.saw == nil && r.now.Sub(r.polled) > maxRestart }
+
+// noteInactive records the poll from which an alert only keeps firing without a cause.
+func (r *round) noteInactive() {
+	for _, f := range r.firing {
+		if f.Last.Equal(r.now) {
+			f.Inactive = time.Time{}
+		} else {
+			f.Inactive = cmp.Or(f.Inactive, r.now)
+		}
+	}
 }
 
 // isActive is false for an alert that only the alerting rules still keep.
