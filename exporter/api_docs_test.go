@@ -53,7 +53,7 @@ func TestAPIPageIsUpToDate(t *testing.T) {
 		t.Fatal(err)
 	}
 	tables := newFieldTables(t, string(source))
-	for _, response := range []any{api.Cluster{}, api.GroupLag{}, api.Incidents{}, api.Incident{}, api.History{}, api.Elections{}, api.Alerts{}} {
+	for _, response := range []any{api.Cluster{}, api.GroupLag{}, api.Incidents{}, api.Incident{}, api.Totals{}, api.History{}, api.Elections{}, api.Alerts{}} {
 		tables.notation(reflect.TypeOf(response))
 	}
 	want := tables.page()

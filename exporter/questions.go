@@ -103,6 +103,10 @@ func snapshotFor(r *http.Request, watcher *watch.Watcher) (*cluster.Snapshot, er
 func (e *Exporter) serveHistory(w http.ResponseWriter, r *http.Request) {
 	query := r.URL.Query()
 	name := cmp.Or(query.Get("removed"), query.Get("cluster"))
+	if query.Has("summary") {
+		e.answerSummary(w, name, query)
+		return
+	}
 	watcher := watch.Find(e.withRemoved(name), name)
 	if watcher == nil {
 		http.Error(w, api.UnknownClusterError(name).Error(), http.StatusBadRequest)

@@ -60,6 +60,7 @@ func (e *Exporter) routes() map[string]http.HandlerFunc {
 
 		"GET /api/v1/clusters/{name}/incidents":      e.api.Incidents,
 		"GET /api/v1/clusters/{name}/incidents/{id}": e.api.Incident,
+		"GET /api/v1/clusters/{name}/summary":        e.serveTotals,
 
 		// Group names may contain slashes.
 		"GET /api/v1/clusters/{name}/groups/{group...}": e.api.Group,

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/evenkeel/evenkeel/alerts/totals"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -46,6 +47,7 @@ type Record struct {
 	isUnsaved bool
 	// storageNote says why the record is not being saved.
 	storageNote string
+	totals      totals.Ledger
 }
 
 // Settings are what a record needs to know of the configuration. They may be zero.
@@ -128,6 +130,7 @@ func (r *Record) Observe(s *cluster.Snapshot, isFirstShard bool) []Notification 
 	p.updateAlerts(findings)
 	p.updateIncidents()
 	p.updateTests()
+	p.addTotals(findings, isFirstShard)
 	p.expire()
 	r.LastPoll = p.now
 	r.hasPolled = true

@@ -121,3 +121,19 @@ func TestHistoryNeedsNoConfiguration(t *testing.T) {
 		t.Errorf("with --cluster: got %+v, %v", cfg, err)
 	}
 }
+
+func TestSummaryFlags(t *testing.T) {
+	for flags, isValid := range map[string]bool{
+		"--summary": true,
+		"--summary --month=2027-03 --owner=payments": true,
+		"--month=2027-03":           false,
+		"--summary --month=2027-04": false,
+		"--summary --since=7d":      false,
+		"--summary 20270103-030000": false,
+	} {
+		_, err := parsed(t, strings.Fields("history "+flags)...).history.options(morning(t))
+		if isValid != (err == nil) {
+			t.Errorf("%s: got error %v", flags, err)
+		}
+	}
+}

@@ -1,0 +1,114 @@
+package incidents
+
+import (
+	"slices"
+
+	"github.com/evenkeel/evenkeel/alerts/problems"
+	"github.com/evenkeel/evenkeel/alerts/totals"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// Totals returns the daily totals, which outlast the incidents and have a file of their own.
+func (r *Record) Totals() *totals.Ledger { return &r.totals }
+
+// addTotals passes on what the record has made of a poll.
+func (p *pass) addTotals(findings []*finding, isFirstShard bool) {
+	poll := totals.Poll{At: p.now, MaxAge: p.settings.MaxPollAge}
+	if isFirstShard {
+		poll.State, poll.Topics = availabilityOf(p.s)
+	}
+	for _, f := range findings {
+		if f.group == nil || !f.Observed || f.group.LateSince.IsZero() {
+			continue
+		}
+		poll.Lagging = append(poll.Lagging, totals.Group{Owner: problems.OwnerOf(p.s, f.Key), IsInOutage: p.isInOutage(f)})
+	}
+	for _, f := range p.firing {
+		poll.Firing = append(poll.Firing, totals.Alert{Name: f.Name, Owner: f.Owner})
+	}
+	for _, n := range p.sent {
+		if n.Test == "" {
+			poll.Changed = append(poll.Changed, totals.Alert{Name: n.Name, Owner: n.Owner, Fired: n.Fired, Resolved: n.Resolved})
+		}
+	}
+	p.totals.Observe(poll)
+}
+
+// isInOutage reports whether a group is waiting for an outage to end, or is still part of its incident.
+func (p *pass) isInOutage(f *finding) bool {
+	if f.outage != "" {
+		return true
+	}
+	m := p.members[f.key]
+	return m != nil && m.in.Scope == ScopeCluster
+}
+
+// availabilityOf returns the state of the cluster, and the topics that are offline or reject writes.
+func availabilityOf(s *cluster.Snapshot) (state totals.State, topics []string) {
+	if isUnreachable(s) {
+		return totals.Unreachable, nil
+	}
+	metadata, ok := s.Metadata.Get()
+	if !ok {
+		return totals.Unknown, nil
+	}
+	isKnown := s.IsStatusKnown() && cluster.KnowsISRs(s)
+	if z := s.Summary; isKnown && z.Offline+z.UnderMinISR+z.LeaderUnreachable+z.TotalUnderReplicated() == 0 {
+		return totals.Available, nil
+	}
+	stateOf := partitionStates(s)
+	for t, partition := range metadata.Partitions() {
+		if t.Deleting {
+			continue
+		}
+		switch stateOf(t, partition) {
+		case totals.Impaired:
+			topics = append(topics, t.Name)
+		case totals.Unknown:
+			isKnown = false
+		default:
+		}
+	}
+	switch {
+	case len(topics) > 0:
+		return totals.Impaired, slices.Compact(topics)
+	case isKnown:
+		return totals.Available, nil
+	default:
+		return totals.Unknown, nil
+	}
+}
+
+// isUnreachable reports whether nothing answers at the addresses of the known brokers. A broker that rejects evenkeel is
+// running, and bootstrap addresses that have never worked may be wrong.
+func isUnreachable(s *cluster.Snapshot) bool {
+	isSilent := func(b cluster.Broker) bool { return b.Probe.LeadsNowhere() }
+	mayBeRunning := func(b cluster.Broker) bool { return b.Probe.Status != cluster.BrokerUnknown && !isSilent(b) }
+	return !s.Reachable() && slices.ContainsFunc(s.Brokers, isSilent) && !slices.ContainsFunc(s.Brokers, mayBeRunning)
+}
+
+// partitionStates returns a function that says whether clients can use a partition.
+func partitionStates(s *cluster.Snapshot) func(*cluster.Topic, *cluster.Partition) totals.State {
+	registered := s.RegisteredBrokers()
+	controller := s.Problem(cluster.KeyController)
+	cannotFailOver := controller != nil && controller.IsPresent()
+	return func(t *cluster.Topic, p *cluster.Partition) totals.State {
+		health := cluster.HealthOfPartition(s, t, p, registered)
+		isFailing := health == cluster.TopicOffline || health == cluster.TopicUnderMinISR
+		switch {
+		case isFailing && cluster.AcceptsLoss(s, t.Name, t.LostReplicas(p, registered)):
+			return totals.Available
+		case isFailing && cluster.KnowsISRs(s):
+			return totals.Impaired
+		case cannotFailOver && cluster.HasUnreachableLeader(s, p) && s.Broker(p.Leader).Probe.LeadsNowhere():
+			return totals.Impaired
+		case health == cluster.TopicUnreachable:
+			// The leader is still registered, so clients may be able to reach it.
+			return totals.Unknown
+		case health == cluster.TopicUnderReplicated && t.MinISROf(p) == 0:
+			return totals.Unknown
+		default:
+			return totals.Available
+		}
+	}
+}
