@@ -182,3 +182,16 @@ func TestOwnerFindsItsGroupInLargeIncident(t *testing.T) {
 		expect(t, e, incident, "crowd000", "entries left out")
 	})
 }
+
+func TestTeamSeesChangesOfTheTopicsThatItReads(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTeams(t)
+		c.play(time.Minute, func() { c.AddGroup("rival-1", "orders") })
+		c.play(6*time.Minute, func() { c.Topics["orders"].AllowsUnclean = true })
+		const changed = "Topic orders had unclean.leader.election.enable changed"
+		expect(t, c.e, "/clusters/a/groups/rival-1?owner=rivals", changed)
+		expect(t, c.e, "/clusters/a/topics/orders?owner=search", changed)
+		expect(t, c.e, "/clusters/a/topics/orders?owner=rivals", "!"+changed)
+		expect(t, c.e, "/clusters/a/history?owner=rivals", "!"+changed)
+	})
+}
