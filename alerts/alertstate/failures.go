@@ -2,7 +2,6 @@ package alertstate
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
@@ -88,8 +87,8 @@ type failure struct {
 	By         AlertKey `json:"by,omitzero"`
 
 	// IsExcused and Report are only read from the state file of 0.8.0.
-	IsExcused bool   `json:"excused,omitempty"`
-	Report    report `json:"report,omitzero"`
+	IsExcused bool    `json:"excused,omitempty"`
+	Report    *report `json:"report,omitempty"`
 }
 
 func (f *failure) last() *occurrence { return &f.Occurrences[len(f.Occurrences)-1] }
@@ -105,11 +104,23 @@ func (fs *failures) find(name string, c Culprit) *failure {
 	return fs.all[failureKey{Alert: name, Culprit: c}.id()]
 }
 
-func (fs *failures) sorted() []*failure {
-	return slices.SortedFunc(maps.Values(fs.all), func(a, b *failure) int {
-		return cmp.Or(compareKeys(a.alertKey(), b.alertKey()), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Fault, b.Fault))
+// sorted returns the failures that meet a condition.
+func (fs *failures) sorted(isWanted func(*failure) bool) (all []*failure) {
+	for _, f := range fs.all {
+		if isWanted(f) {
+			all = append(all, f)
+		}
+	}
+	slices.SortFunc(all, func(a, b *failure) int {
+		if order := compareKeys(a.alertKey(), b.alertKey()); order != 0 {
+			return order
+		}
+		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Fault, b.Fault))
 	})
+	return all
 }
+
+func anyFailure(*failure) bool { return true }
 
 // isOver reports whether the failure would be another one if it returned now.
 func (f *failure) isOver(now time.Time) bool {

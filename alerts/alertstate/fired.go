@@ -30,6 +30,7 @@ func (f Fired) Next(s *cluster.Snapshot, active []cluster.AlertState, wasStopped
 		causes[firedKey{state.Name, state.Subject, state.Severity, state.TestID()}] = &active[i]
 	}
 	next := Fired{At: s.Finished}
+	next.Alerts = slices.Grow(next.Alerts, len(f.Alerts))
 	for _, a := range f.Alerts {
 		if !a.IsFiring() {
 			continue

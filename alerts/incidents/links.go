@@ -32,6 +32,7 @@ const (
 
 // linksOf returns the links of a finding that is no effect.
 func (p *pass) linksOf(f *finding) (all []link) {
+	all = make([]link, 0, 4)
 	add := func(by string, to any) { all = append(all, link{f.scope, by, to}) }
 	// One problem stands for all reassignments, and one alert for many risks.
 	if f.scope == ScopeRisk || f.scope == scopeReassignment {

@@ -54,8 +54,10 @@ func IsOfShard(isFirst, isOfGroupOrTopic bool, name string) bool {
 }
 
 // AlertsOfShard returns the pending and due alerts that a shard reports, and then those of the tests.
-func AlertsOfShard(s *cluster.Snapshot, isFirst bool) (all []cluster.AlertState) {
-	for _, state := range alertstate.ActiveAlerts(append(s.RiskFindings(), s.Problems...)) {
+func AlertsOfShard(s *cluster.Snapshot, isFirst bool) []cluster.AlertState {
+	active := alertstate.ActiveAlerts(s.RiskFindings(), s.Problems)
+	all := active[:0]
+	for _, state := range active {
 		subject := detect.BuiltInAlerts[state.Name].Label
 		if !IsOfShard(isFirst, subject == "consumergroup" || subject == "topic", OwnAlert(state)) {
 			continue

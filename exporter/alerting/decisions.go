@@ -14,7 +14,7 @@ import (
 
 // decisions returns the built-in alerts as series. Those that a snapshot has fired, and that still have a cause, are due.
 func decisions(s *cluster.Snapshot, all []collectors.Alert) map[string]ruler.Decision {
-	isDue := map[diagnosisKey]bool{}
+	isDue := make(map[diagnosisKey]bool, len(s.Alerts))
 	for _, a := range s.Alerts {
 		if a.Inactive.IsZero() {
 			isDue[firedKeyOf(a)] = true
@@ -23,7 +23,7 @@ func decisions(s *cluster.Snapshot, all []collectors.Alert) map[string]ruler.Dec
 	byName := map[string]ruler.Decision{}
 	for _, a := range all {
 		series := promql.Sample{
-			Metric: labels.NewBuilder(labels.FromMap(a.Labels)).Set(metrics.ClusterLabel, s.Cluster).Labels(),
+			Metric: labels.FromStrings(a.Labels...),
 			F:      float64(a.Start.Unix()),
 		}
 		d := byName[a.Name]
@@ -47,10 +47,11 @@ func firedKeyOf(a cluster.FiredAlert) diagnosisKey {
 
 // firingIn returns a function that finds the alert of a built-in rule among those that are firing in a snapshot.
 func firingIn(s *cluster.Snapshot) ruler.FiringFunc {
-	firing := map[diagnosisKey][]cluster.FiredAlert{}
-	for _, a := range s.Alerts {
+	firing := make(map[diagnosisKey][]*cluster.FiredAlert, len(s.Alerts))
+	for i, a := range s.Alerts {
 		if a.IsFiring() {
-			firing[firedKeyOf(a)] = append(firing[firedKeyOf(a)], a)
+			key := firedKeyOf(a)
+			firing[key] = append(firing[key], &s.Alerts[i])
 		}
 	}
 	return func(r *ruler.Rule, alert labels.Labels) (fired, inactive time.Time) {

@@ -76,7 +76,7 @@ func (o *outage) poll(minutes int, decided ...collectors.Alert) {
 		s := &cluster.Snapshot{Cluster: "a", Finished: time.Now(), TrackedSince: o.trackedSince}
 		o.fired = o.fired.Next(s, active, s.Finished.Sub(o.fired.At) > 3*time.Minute)
 		s.Alerts = o.fired.Alerts
-		o.Observe(s, collectors.Encoded{Alerts: decided})
+		o.Observe(s, collectors.Encoded{Alerts: func() []collectors.Alert { return decided }})
 		o.Wait()
 	}
 }
@@ -170,7 +170,7 @@ func TestAlertResolvesWithItsDecision(t *testing.T) {
 func TestEachSeverityResolvesByItself(t *testing.T) {
 	lagging := func(severity string) collectors.Alert {
 		a := cluster.AlertState{Name: "KafkaConsumerGroupLagging", Subject: "a\tb", Severity: severity, Fires: time.Now()}
-		return collectors.Alert{AlertState: a, Labels: map[string]string{"consumergroup": `a\u0009b`, "severity": severity}}
+		return collectors.Alert{AlertState: a, Labels: []string{"consumergroup", `a\u0009b`, "severity", severity}}
 	}
 	runOutage(t, func(o *outage) {
 		o.poll(1, lagging("warning"))

@@ -105,7 +105,7 @@ func (a *AlertTests) nextEnd() <-chan time.Time {
 
 // RealAlert returns the state of the alert that a test imitates. A firing alert is also active.
 func RealAlert(s *cluster.Snapshot, t cluster.AlertTest) (isActive, isFiring bool) {
-	for _, state := range alertstate.ActiveAlerts(append(s.RiskFindings(), s.Problems...)) {
+	for _, state := range alertstate.ActiveAlerts(s.RiskFindings(), s.Problems) {
 		if state.Name == t.Alert && state.Subject == t.Subject {
 			return true, !s.Finished.Before(state.Fires)
 		}

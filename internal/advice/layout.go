@@ -24,6 +24,7 @@ type Layout struct {
 
 // Layout puts each warning of data loss next to its step.
 func (a Advice) Layout() (l Layout) {
+	l.Entries = slices.Grow(l.Entries, len(a.Steps))
 	for i, step := range a.Steps {
 		e := Entry{Step: step, Label: "Then"}
 		switch {
@@ -48,6 +49,7 @@ func (a Advice) Layout() (l Layout) {
 // Flat returns steps whose texts include the warnings, for outputs that have no place for them.
 func (a Advice) Flat() (steps Steps) {
 	const label = "Warning: "
+	steps = slices.Grow(steps, len(a.Steps))
 	l := a.Layout()
 	for _, e := range l.Entries {
 		e.Text = strings.Join(append([]string{e.Text}, e.Warnings...), "\n"+label)

@@ -84,7 +84,7 @@ const MaxLabelValue = 1000
 // LabelValue returns s as it is exported: without control characters, in valid UTF-8, because Prometheus would reject
 // the whole scrape, and if it is too long with a checksum instead of its end.
 func LabelValue(s string) string {
-	if strings.ContainsFunc(s, unicode.IsControl) {
+	if strings.ContainsFunc(s, isSpelledOut) {
 		s = escapedControls.Replace(s)
 	}
 	// Replacing invalid bytes can make a value longer.
@@ -95,12 +95,14 @@ func LabelValue(s string) string {
 	return strings.ToValidUTF8(s[:min(len(s), MaxLabelValue-len(sum))], "") + sum
 }
 
-// escapedControls spells out control characters, so that names that differ only in them stay different series. Line
-// feeds separate the steps of advice, and the text format has an escape for them.
+// isSpelledOut is false for line feeds. They separate the steps of advice, and the text format has an escape for them.
+func isSpelledOut(r rune) bool { return unicode.IsControl(r) && r != '\n' }
+
+// escapedControls spells out control characters, so that names that differ only in them stay different series.
 var escapedControls = func() *strings.Replacer {
 	var pairs []string
 	for r := range unicode.MaxLatin1 {
-		if unicode.IsControl(r) && r != '\n' {
+		if isSpelledOut(r) {
 			pairs = append(pairs, string(r), fmt.Sprintf(`\u%04x`, r))
 		}
 	}

@@ -47,6 +47,22 @@ func (j *JSONWriter) Key(name string) {
 // Value writes a complete value.
 func (j *JSONWriter) Value(v any) { j.write(j.marshal(v)) }
 
+// WriteList writes a field of the open object element by element, unless the list is empty.
+func WriteList[T any](j *JSONWriter, name string, list []T, write func(*T)) {
+	if len(list) == 0 {
+		return
+	}
+	j.Key(name)
+	j.write([]byte("["))
+	for i := range list {
+		if i > 0 {
+			j.write([]byte(","))
+		}
+		write(&list[i])
+	}
+	j.write([]byte("]"))
+}
+
 // End closes the innermost object.
 func (j *JSONWriter) End() {
 	j.depth--
