@@ -313,3 +313,13 @@ func TestTopicCountsForItsLastCause(t *testing.T) {
 	clustertest.Equal(t, "incidents", s.count(), 2)
 	clustertest.Equal(t, "topics of the later outage", len(s.newest().Topics.Names), 1)
 }
+
+func TestLostQuorumEndsNoMissingController(t *testing.T) {
+	s := newScene(t)
+	s.polls(2*time.Minute, s.problem(cluster.KeyVoters, alert.QuorumAtRisk, "Controller 3 is missing"))
+	id := s.newest().ID
+	s.polls(2*time.Minute, s.problem(cluster.KeyController, alert.NoController, "No controller"))
+	clustertest.Equal(t, "is open without a quorum", s.Find(id).End.IsZero(), true)
+	s.polls(time.Minute)
+	clustertest.Equal(t, "duration", s.Find(id).Headline.Duration(s.LastPoll), "at least 60 s")
+}
