@@ -46,7 +46,7 @@ func TestReassignments(t *testing.T) {
 			}})
 		})
 		got, err := newClientInMemory(t, nil).Reassignments(t.Context(), f.node(0))
-		want := Moves{"orders": {3: {Replicas: []int32{1, 2, 3}, Adding: []int32{3}}}}
+		want := Moves{"orders": {3: {Replicas: []int32{1, 2, 3}, Adding: []int32{3}, Removing: []int32{1}}}}
 		if err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("Reassignments = %+v, %v; want %+v", got, err, want)
 		}
