@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"sync"
 	"time"
 )
@@ -14,12 +13,12 @@ import (
 const (
 	comparedPolls = 30
 	// maxRatio is above the noise. The live heap is rounded to MiB, which is 1.8% at 20,000 partitions. Allocations
-	// differ by less than 1% between runs, and a reading in the middle of a poll can add one of the comparedPolls, or 3.3%.
+	// vary with how many of the comparedPolls save the state file.
 	maxRatio = 1.05
 )
 
-// compareWithBaseline fails if the live heap or the allocations exceed those of the baseline. It only prints the CPU time
-// and the peak memory, which depend on other load on the machine.
+// compareWithBaseline fails if the live heap or the allocations exceed those of the baseline, healthy or in an outage.
+// It only prints the CPU time and the peak memory, which depend on other load on the machine.
 func compareWithBaseline(ctx context.Context, binary, dir string, sizes []string) error {
 	if len(sizes) != 1 {
 		return errors.New("-baseline needs one PARTITIONS/GROUPS")
@@ -28,22 +27,25 @@ func compareWithBaseline(ctx context.Context, binary, dir string, sizes []string
 	if err != nil {
 		return err
 	}
-	// Both run side by side, so that other load affects them alike. Their polls take turns.
-	interval := pollInterval(2 * sh.partitions())
-	var baseline footprint
-	var baselineErr error
+	// Both run side by side, so that other load affects them alike.
+	var healthy, outage [2]phase
+	var errs [2]error
 	var running sync.WaitGroup
-	running.Go(func() {
-		baseline, baselineErr = measureFootprint(ctx, *baselinePath, dir, sh, interval)
-	})
-	time.Sleep(interval / 2)
-	measured, err := measureFootprint(ctx, binary, dir, sh, interval)
+	for i, path := range []string{*baselinePath, binary} {
+		running.Go(func() {
+			// The default differs between releases, and both must export the same series.
+			healthy[i], outage[i], errs[i] = playOutage(ctx, path, dir, sh, measuring(comparedPolls), "--metrics.per-partition")
+		})
+	}
 	running.Wait()
-	if err := errors.Join(baselineErr, err); err != nil {
+	if err := errors.Join(errs[:]...); err != nil {
 		return err
 	}
+	return errors.Join(comparePhase("healthy", healthy[0], healthy[1]), comparePhase("outage", outage[0], outage[1]))
+}
 
-	fmt.Println("| | baseline | measured | ratio |")
+func comparePhase(name string, baseline, measured phase) error {
+	fmt.Printf("\n| %s | baseline | measured | ratio |\n", name)
 	fmt.Println("|---|---|---|---|")
 	heap := printRatio("live heap", baseline.heap, measured.heap, megabytes)
 	allocations := printRatio("allocations per poll", baseline.allocatedPerPoll, measured.allocatedPerPoll, megabytes)
@@ -53,32 +55,8 @@ func compareWithBaseline(ctx context.Context, binary, dir string, sizes []string
 	if heap <= maxRatio && allocations <= maxRatio {
 		return nil
 	}
-	return fmt.Errorf("the live heap is %.3f times that of the baseline, and the allocations %.3f times; the limit is %.2f",
-		heap, allocations, maxRatio)
-}
-
-// measureFootprint runs a binary with a simulated cluster of its own.
-func measureFootprint(ctx context.Context, binary, parent string, sh shape, interval time.Duration) (footprint, error) {
-	s, err := simulate(sh, zones, interval)
-	if err != nil {
-		return footprint{}, err
-	}
-	defer func() { _ = s.close() }()
-	dir, err := os.MkdirTemp(parent, "state")
-	if err != nil {
-		return footprint{}, err
-	}
-	// The default differs between releases, and both must export the same series.
-	e, err := start(ctx, binary, dir, s, "--log.level=warn", "--metrics.per-partition")
-	if err != nil {
-		return footprint{}, err
-	}
-	defer e.stop()
-	f, err := e.footprint(ctx, interval, comparedPolls)
-	if err != nil {
-		return footprint{}, fmt.Errorf("%s: %w", binary, err)
-	}
-	return f, nil
+	return fmt.Errorf("%s: the live heap is %.3f times that of the baseline, and the allocations %.3f times; the limit is %.2f",
+		name, heap, allocations, maxRatio)
 }
 
 // printRatio prints a row of the table, and returns its ratio.

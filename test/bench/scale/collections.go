@@ -35,6 +35,9 @@ func (c *collections) record(stderr io.Reader) {
 	lines := bufio.NewScanner(stderr)
 	for lines.Scan() {
 		match := traceLine.FindStringSubmatch(lines.Text())
+		if lines.Text() == "GC forced" {
+			continue
+		}
 		if match == nil {
 			fmt.Fprintln(os.Stderr, lines.Text())
 			continue

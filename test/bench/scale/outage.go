@@ -28,7 +28,7 @@ func compareOutages(ctx context.Context, binary, dir string, sizes []string) err
 		}
 		// Dead groups would take no part in the outage.
 		sh.dead = 0
-		healthy, outage, err := measureOutage(ctx, binary, dir, sh)
+		healthy, outage, err := playOutage(ctx, binary, dir, sh, measuring(outagePolls))
 		if err != nil {
 			return fmt.Errorf("%s: %w", size, err)
 		}
@@ -44,8 +44,15 @@ func compareOutages(ctx context.Context, binary, dir string, sizes []string) err
 	return nil
 }
 
-func measureOutage(ctx context.Context, binary, dir string, sh shape) (healthy, outage phase, err error) {
-	sc, err := startScene(ctx, binary, dir, sh)
+// playOutage measures a new scene while it is healthy, and again in an outage.
+func playOutage[T any](
+	ctx context.Context,
+	binary, dir string,
+	sh shape,
+	measure func(*scene, context.Context) (T, error),
+	flags ...string,
+) (healthy, outage T, err error) {
+	sc, err := startScene(ctx, binary, dir, sh, flags...)
 	if err != nil {
 		return healthy, outage, err
 	}
@@ -53,18 +60,22 @@ func measureOutage(ctx context.Context, binary, dir string, sh shape) (healthy, 
 	if err := sc.awaitPolls(ctx, *warmUpPolls); err != nil {
 		return healthy, outage, err
 	}
-	healthy, err = sc.measurePolls(ctx, outagePolls)
+	healthy, err = measure(sc, ctx)
 	if err != nil {
 		return healthy, outage, err
 	}
 	if err := sc.startOutage(ctx); err != nil {
 		return healthy, outage, err
 	}
-	outage, err = sc.measurePolls(ctx, outagePolls)
+	outage, err = measure(sc, ctx)
 	return healthy, outage, err
 }
 
-// measurePolls measures a number of polls and one scrape. The peak memory is the highest since the start.
+func measuring(polls int) func(*scene, context.Context) (phase, error) {
+	return func(sc *scene, ctx context.Context) (phase, error) { return sc.measurePolls(ctx, polls) }
+}
+
+// measurePolls measures some polls and one scrape. The peak memory is the highest since the start.
 func (sc *scene) measurePolls(ctx context.Context, polls int) (p phase, err error) {
 	began := time.Now()
 	before, err := sc.usageBetweenPolls(ctx)

@@ -22,6 +22,8 @@ import (
 const (
 	// sceneInterval is below a second, because only then may a poll take longer than the interval.
 	sceneInterval = 900 * time.Millisecond
+	// sceneTimeout lets a poll wait for minutes, although its first request only gets a small part of it.
+	sceneTimeout = time.Hour
 	// patience limits each wait for evenkeel.
 	patience = 5 * time.Minute
 )
@@ -46,11 +48,12 @@ func startScene(ctx context.Context, binary, parent string, sh shape, flags ...s
 		return nil, err
 	}
 	sc := &scene{cluster: s, binary: binary, dir: dir}
-	sc.flags = append(flags, "--config.file="+sc.configFile(), "--log.level=error", "--web.enable-lifecycle")
+	sc.flags = []string{"--config.file=" + sc.configFile(), "--log.level=error", "--web.enable-lifecycle"}
+	sc.flags = append(sc.flags, flags...)
 	sc.alertmanager = httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
 	}))
-	err = sc.writeConfig("^$")
+	err = sc.writeConfig(sceneInterval, sceneTimeout)
 	if err == nil {
 		sc.evenkeel, err = launch(ctx, binary, dir, sc.flags...)
 	}
@@ -69,8 +72,7 @@ func (sc *scene) close() {
 
 func (sc *scene) configFile() string { return filepath.Join(sc.dir, "evenkeel.yml") }
 
-// writeConfig writes the configuration file. The pattern of excluded groups lets a reload find a change.
-func (sc *scene) writeConfig(excluded string) error {
+func (sc *scene) writeConfig(interval, timeout time.Duration) error {
 	type object = map[string]any
 	var teams, groupObjectives, topicObjectives []object
 	for i := range sc.cluster.teams {
@@ -83,11 +85,10 @@ func (sc *scene) writeConfig(excluded string) error {
 	cluster := object{
 		"name":   "default",
 		"kafka":  object{"brokers": []string{sc.cluster.bootstrap()}},
-		"poll":   object{"interval": sceneInterval.String(), "timeout": patience.String()},
-		"groups": object{"exclude": excluded, "objectives": groupObjectives},
+		"poll":   object{"interval": interval.String(), "timeout": timeout.String()},
+		"groups": object{"objectives": groupObjectives},
 	}
-	// One team stands for the default configuration, which has neither owners nor topic objectives.
-	if len(teams) > 1 {
+	if *groupsPerOwner > 0 {
 		cluster["owners"] = teams
 		cluster["topics"] = object{"objectives": topicObjectives}
 	}

@@ -24,10 +24,13 @@ func parseSize(size string) (shape, error) {
 	if _, err := fmt.Sscanf(size, "%d/%d", &partitions, &groups); err != nil {
 		return shape{}, fmt.Errorf("%q is not PARTITIONS/GROUPS: %w", size, err)
 	}
-	if min(*topicSize, *owners, groups) < 1 || partitions < *topicSize {
-		return shape{}, fmt.Errorf("%s: a cluster needs at least one topic, group and owner", size)
+	if min(*topicSize, groups) < 1 || partitions < *topicSize {
+		return shape{}, fmt.Errorf("%s: a cluster needs at least one topic and one group", size)
 	}
-	sh := shape{topics: partitions / *topicSize, partitionsPerTopic: *topicSize, groups: groups, teams: *owners}
+	sh := shape{topics: partitions / *topicSize, partitionsPerTopic: *topicSize, groups: groups, teams: 1}
+	if *groupsPerOwner > 0 {
+		sh.teams = max(groups / *groupsPerOwner, 1)
+	}
 	if *hasDeadGroups {
 		sh.dead = min(sh.topics, groups/2)
 	}
