@@ -148,11 +148,13 @@ func (sc *scene) reload(ctx context.Context) (cost, error) {
 	if err := sc.writeConfig(time.Minute, time.Minute); err != nil {
 		return cost{}, err
 	}
-	if err := sc.awaitPolls(ctx, 1); err != nil {
-		return cost{}, err
-	}
-	polls := sc.cluster.polls.Load()
-	before, err := sc.cpu()
+	var polls int64
+	var before time.Duration
+	err := sc.betweenPolls(ctx, func() (err error) {
+		polls = sc.cluster.polls.Load()
+		before, err = sc.idle()
+		return err
+	})
 	if err != nil {
 		return cost{}, err
 	}
@@ -168,7 +170,7 @@ func (sc *scene) reload(ctx context.Context) (cost, error) {
 	if response.StatusCode != http.StatusOK {
 		return cost{}, fmt.Errorf("reload: %s", response.Status)
 	}
-	if err := sc.awaitPoll(ctx, func() bool { return sc.cluster.polls.Load() > polls }); err != nil {
+	if err := sc.awaitPoll(ctx, func() bool { return sc.cluster.polls.Load() >= polls+2 }); err != nil {
 		return cost{}, err
 	}
 	after, err := sc.idleFor(time.Second)

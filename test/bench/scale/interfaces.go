@@ -9,13 +9,10 @@ import (
 	"os"
 	"slices"
 	"sync"
-	"time"
 )
 
 const (
 	browsers = 20
-	// browserPause is a fifth of the page's own, because the polls are more frequent too.
-	browserPause = time.Second
 	// passes is how often each call is timed. The fastest counts, because a garbage collection may slow down any of them.
 	passes = 2
 )
@@ -145,14 +142,30 @@ func (sc *scene) timeCalls(ctx context.Context, t *timings, calls []call) error 
 	return nil
 }
 
-// peakWithBrowsers returns the peak memory of some polls, during which browsers refresh the overview. Every other one
-// shows that of an owner.
+// peakWithBrowsers returns the peak memory of some polls. As with the default interval, each browser refreshes three
+// times per poll, and one of these coincides with it.
 func (sc *scene) peakWithBrowsers(ctx context.Context, n int) (int64, error) {
 	// This resets the peak to the current resident memory.
 	if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", sc.cmd.Process.Pid), []byte("5"), 0); err != nil {
 		return 0, err
 	}
-	done := make(chan struct{})
+	for range outagePolls {
+		err := sc.betweenPolls(ctx, func() error {
+			_, err := sc.idle()
+			return errors.Join(err, sc.refresh(ctx, n), sc.refresh(ctx, n))
+		})
+		if err != nil {
+			return 0, err
+		}
+		if err := sc.refresh(ctx, n); err != nil {
+			return 0, err
+		}
+	}
+	return sc.peakMemory()
+}
+
+// refresh lets browsers read the overview at the same time. Every other one shows that of an owner.
+func (sc *scene) refresh(ctx context.Context, n int) error {
 	errs := make([]error, n)
 	var running sync.WaitGroup
 	for i := range n {
@@ -160,26 +173,8 @@ func (sc *scene) peakWithBrowsers(ctx context.Context, n int) (int64, error) {
 		if i%2 == 1 {
 			path += "?owner=" + sc.cluster.teamName(i)
 		}
-		running.Go(func() { errs[i] = sc.refresh(ctx, path, done) })
+		running.Go(func() { _, errs[i] = sc.read(ctx, path, 0) })
 	}
-	err := sc.awaitPolls(ctx, outagePolls)
-	close(done)
 	running.Wait()
-	if err := errors.Join(append(errs, err)...); err != nil {
-		return 0, err
-	}
-	return sc.peakMemory()
-}
-
-func (sc *scene) refresh(ctx context.Context, path string, done <-chan struct{}) error {
-	for {
-		if _, err := sc.read(ctx, path, 0); err != nil {
-			return err
-		}
-		select {
-		case <-done:
-			return nil
-		case <-time.After(browserPause):
-		}
-	}
+	return errors.Join(errs...)
 }

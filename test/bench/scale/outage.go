@@ -39,6 +39,7 @@ func compareOutages(ctx context.Context, binary, dir string, sizes []string) err
 		printRatio("live heap", healthy.heap, outage.heap, megabytes)
 		printRatio("peak memory", healthy.peakMemory, outage.peakMemory, megabytes)
 		printRatio("state file", healthy.stateFile, outage.stateFile, megabytes)
+		printRatio("metrics, uncompressed", healthy.metricsBytes, outage.metricsBytes, megabytes)
 		printRatio("series", int64(healthy.series), int64(outage.series), func(n int64) string { return fmt.Sprint(n) })
 	}
 	return nil
@@ -107,14 +108,4 @@ func (sc *scene) usageBetweenPolls(ctx context.Context) (u usage, err error) {
 		return err
 	})
 	return u, err
-}
-
-// betweenPolls calls a function while the next poll is waiting for its first response.
-func (sc *scene) betweenPolls(ctx context.Context, f func() error) error {
-	sc.cluster.gate.Lock()
-	defer sc.cluster.gate.Unlock()
-	if err := sc.awaitPoll(ctx, func() bool { return sc.cluster.waiting.Load() > 0 }); err != nil {
-		return err
-	}
-	return f()
 }

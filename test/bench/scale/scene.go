@@ -105,15 +105,29 @@ func (sc *scene) writeConfig(interval, timeout time.Duration) error {
 	return os.WriteFile(sc.configFile(), text, 0o600)
 }
 
-// awaitPolls returns when n further polls have begun.
+// awaitPolls returns when n further polls have begun. As with the default interval, each begins only after the work that
+// follows the one before. Otherwise their memory would add up.
 func (sc *scene) awaitPolls(ctx context.Context, n int) error {
 	for range n {
-		next := sc.cluster.polls.Load() + 1
-		if err := sc.awaitPoll(ctx, func() bool { return sc.cluster.polls.Load() >= next }); err != nil {
+		err := sc.betweenPolls(ctx, func() error {
+			_, err := sc.idle()
+			return err
+		})
+		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// betweenPolls calls a function while the next poll is waiting for its first response.
+func (sc *scene) betweenPolls(ctx context.Context, f func() error) error {
+	sc.cluster.gate.Lock()
+	defer sc.cluster.gate.Unlock()
+	if err := sc.awaitPoll(ctx, func() bool { return sc.cluster.waiting.Load() > 0 }); err != nil {
+		return err
+	}
+	return f()
 }
 
 func (sc *scene) awaitPoll(ctx context.Context, hasBegun func() bool) error {
