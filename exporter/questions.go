@@ -25,6 +25,7 @@ func (e *Exporter) serveCheck(w http.ResponseWriter, r *http.Request) {
 			runs = watcher.Rebalancer.Journal.Runs()
 		}
 		a := commands.NewCheckAnswer(snapshot, runs)
+		a.TrimFor(r.FormValue("output"))
 		a.Report.Instance = hostproc.ProcessName()
 		e.mu.RLock()
 		defer e.mu.RUnlock()

@@ -70,11 +70,7 @@ func (q SelectionQuestion) Answer(s *cluster.Snapshot, arrival time.Time) *Selec
 		Suggestions: map[string]string{},
 		PollAge:     arrival.Sub(s.Started),
 	}
-	own := *s
-	own.Problems = foldBrokers(s, problems.Fold(h.Problems))
-	for _, p := range api.DescribeSnapshot(&own, false).Troubles {
-		a.Problems = append(a.Problems, shownProblem{p, p.Advice})
-	}
+	a.Problems = showProblems(s, h.Problems)
 	for _, p := range problems.Fold(h.Unrelated) {
 		if p.Severity != cluster.SeverityInfo {
 			a.Unrelated = append(a.Unrelated, p.Text)
