@@ -103,12 +103,19 @@ func Of(s *cluster.Snapshot, subject cluster.ProblemSubject, name string) []clus
 	if subject == cluster.SubjectBroker {
 		return s.BrokerProblems(detect.BrokerID(name))
 	}
-	return slices.DeleteFunc(slices.Clone(s.Problems), func(p cluster.Problem) bool {
+	belongs := func(key cluster.ProblemKey) bool {
 		if subject == cluster.SubjectQuorum {
-			return SubjectOf(p.Key) != cluster.SubjectQuorum && SubjectOf(p.Key) != cluster.SubjectServer
+			return SubjectOf(key) == cluster.SubjectQuorum || SubjectOf(key) == cluster.SubjectServer
 		}
-		return SubjectOf(p.Key) != subject || p.Key.Subject != name
-	})
+		return key.Subject == name && SubjectOf(key) == subject
+	}
+	var own []cluster.Problem
+	for i := range s.Problems {
+		if belongs(s.Problems[i].Key) {
+			own = append(own, s.Problems[i])
+		}
+	}
+	return own
 }
 
 // NeedsNoData returns why a problem may resolve in a poll that has read nothing, or "" if it must stay.
