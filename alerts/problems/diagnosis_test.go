@@ -54,3 +54,16 @@ func TestFirstStepIDsExist(t *testing.T) {
 		t.Errorf("no steps have the IDs %q", missing)
 	}
 }
+
+func TestFoldFirstCountsGroupsBeyondItsLimit(t *testing.T) {
+	outage := &cluster.SharedOutage{}
+	all := []cluster.Problem{
+		{Key: cluster.GroupKey("a"), Subject: "a", Outage: outage},
+		{Key: cluster.GroupKey("b"), Subject: "b"},
+		{Key: cluster.GroupKey("c"), Subject: "c", Outage: outage},
+	}
+	first := FoldFirst(all, 1)
+	if len(first) != 1 || !slices.Equal(first[0].Effects[0].Names, []string{"a", "c"}) {
+		t.Errorf("got %v, want one problem for the groups a and c", first)
+	}
+}

@@ -17,6 +17,7 @@ func (m *Manager) notifications() []ruler.Alert {
 		if name == Process && !healthy {
 			continue
 		}
+		all = slices.Grow(all, len(e.Alerts()))
 		for _, alert := range e.Alerts() {
 			if alert.State != ruler.Pending {
 				all = append(all, alert.Alert)

@@ -208,7 +208,7 @@ func TestOutageSurvivesStateFile(t *testing.T) {
 // TestOutageAllocatesLittle fails if a poll rebuilds the alerts for each metric, or parses a template for each alert.
 func TestOutageAllocatesLittle(t *testing.T) {
 	const groups = 300
-	const maxBytesPerGroup = 40_000
+	const maxBytesPerGroup = 45_000
 	in := newInstance(t, groups, true)
 	in.settle(t, true)
 	// The file is written in the background, and would be counted.

@@ -24,7 +24,6 @@ type Layout struct {
 
 // Layout puts each warning of data loss next to its step.
 func (a Advice) Layout() (l Layout) {
-	l.Entries = slices.Grow(l.Entries, len(a.Steps))
 	for i, step := range a.Steps {
 		e := Entry{Step: step, Label: "Then"}
 		switch {
@@ -46,10 +45,13 @@ func (a Advice) Layout() (l Layout) {
 	return l
 }
 
-// Flat returns steps whose texts include the warnings, for outputs that have no place for them.
+// Flat returns steps whose texts include the warnings, for outputs that have no place for them. They must not be changed.
 func (a Advice) Flat() (steps Steps) {
 	const label = "Warning: "
-	steps = slices.Grow(steps, len(a.Steps))
+	isFirstAlternative := len(a.Steps) > 0 && a.Steps[0].IsAlternative
+	if len(a.Warnings) == 0 && !isFirstAlternative {
+		return slices.Clip(a.Steps)
+	}
 	l := a.Layout()
 	for _, e := range l.Entries {
 		e.Text = strings.Join(append([]string{e.Text}, e.Warnings...), "\n"+label)

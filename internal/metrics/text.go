@@ -70,11 +70,19 @@ func (f lineFormat) appendSeries(b []byte, values []string) []byte {
 
 // escape returns a label value as it stands between the quotes.
 func escape(value string) string {
-	special := func(r rune) bool { return r == '\\' || r == '"' || r < ' ' || r > '~' }
-	if len(value) <= MaxLabelValue && !strings.ContainsFunc(value, special) {
+	if len(value) <= MaxLabelValue && !hasSpecialByte(value) {
 		return value
 	}
 	return escapedInQuotes.Replace(LabelValue(value))
+}
+
+func hasSpecialByte(value string) bool {
+	for i := range len(value) {
+		if b := value[i]; b == '\\' || b == '"' || b < ' ' || b > '~' {
+			return true
+		}
+	}
+	return false
 }
 
 // MaxLabelValue is the maximum length of a label value in bytes. A name of 32 KB, which Kafka
