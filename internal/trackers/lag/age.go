@@ -201,7 +201,7 @@ func (g *group) measureTopic(t *topic) {
 
 func (g *group) measurePartition(t *topic, p *partition) age {
 	if !p.isReadable {
-		return age{most: unbounded}
+		return age{least: g.waitInUnreadable(t, p), most: unbounded}
 	}
 	// Only the rare cases with transaction markers need the whole window.
 	w := g.fillLatest(t, p, 2)
@@ -265,6 +265,20 @@ func (g *group) measurePartition(t *topic, p *partition) age {
 		a.confirmed = a.least
 	}
 	return a
+}
+
+// waitInUnreadable returns how long a strict group has been at an offset where it had work when the log was last read.
+// Other groups do not alert while a partition is offline.
+func (g *group) waitInUnreadable(t *topic, p *partition) time.Duration {
+	wait := p.history.waiting
+	if !g.Strict || wait.since == 0 || p.commit.Offset != cluster.OffsetAt(wait.offset) {
+		return 0
+	}
+	// The work may have been transaction markers.
+	if g.hasTransactions && !t.logs.hasReachedEnd(p.ID) {
+		return 0
+	}
+	return ageAt(g.now, wait.since)
 }
 
 // ageOf returns what the history of a log shows about the age of the record at an offset.
