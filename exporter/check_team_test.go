@@ -71,7 +71,7 @@ func (p *pipeline) startInstances(shards ...config.Shard) {
 	var all []*Exporter
 	for _, shard := range shards {
 		cfg, err := config.Parse("test.yml", fmt.Appendf(nil, `{state_file: "", clusters: [{name: a, %s, rebalance: {lock_path: ""},
-  groups: {objectives: [{max_lag: 15m}]}, owners: [{name: payments, groups: ^billing, topics: ^orders},
+  topics: {exclude: ^excluded}, groups: {objectives: [{max_lag: 15m}]}, owners: [{name: payments, groups: ^billing, topics: ^orders},
   {name: search, groups: ^search, topics: ^clicks}, {name: ghosts, groups: ^ghost}]}]}`, p.Addresses()))
 		if err != nil {
 			p.t.Fatal(err)
@@ -121,6 +121,13 @@ func (p *pipeline) page(owner string, want ...string) {
 	expect(p.t, (*p.instances.Load())[0], "/?owner="+owner, want...)
 }
 
+func (p *pipeline) history(owner string, isSummary bool, want ...string) {
+	p.t.Helper()
+	opts := commands.HistoryOptions{Summary: isSummary}
+	opts.Filter.Owner = owner
+	expectHistory(p.t, p.remote, opts, want...)
+}
+
 func ofOwner(name string) commands.CheckOptions {
 	return commands.CheckOptions{Selection: problems.Selection{Owner: name}}
 }
@@ -134,6 +141,7 @@ func TestCheckOfTeam(t *testing.T) {
 		p.check(ofOwner("payments"), "cluster a, owner payments: healthy - 1 group, 1 topic", "exit 0")
 		p.check(ofOwner("paymnets"), `did you mean "payments"?`, "exit 3")
 		p.check(ofOwner("ghosts"), "has no groups or topics", "exit 3")
+		p.page("ghosts", "Unknown for ghosts", "!No problems")
 		p.check(ofGroup("biling", 0), `did you mean "billing"?`, "!healthy", "exit 3")
 		asJSON := ofGroup("billing", time.Hour)
 		asJSON.JSON = true
@@ -149,6 +157,10 @@ func TestCheckOfTeam(t *testing.T) {
 		p.check(ofGroup("billing", 0), "billing is lagging", "exit 1")
 		p.check(ofOwner("search"), "!billing", "exit 0")
 		p.page("search", "No problems for search")
+		p.history("payments", false, "billing is lagging")
+		p.history("search", false, "!billing")
+		p.history("payments", true, "payments  ", "KafkaConsumerGroupLagging")
+		p.history("search", true, "No group of search", "No alert of search")
 		snapshottest.Contains(p.t, runLag(p.t, p.remote, commands.LagOptions{Group: "billing"}), "Status: slow - ", "error: <nil>")
 	})
 	withPipeline(t, "broker down", func(p *pipeline) {
@@ -163,6 +175,27 @@ func TestCheckOfTeam(t *testing.T) {
 		p.check(ofOwner("payments"), "which do not count: Broker 1", "exit 0")
 		p.page("payments", "No problems for payments", "Not affecting payments", "Broker 1")
 		p.check(ofGroup("search", 0), "exit 0")
+		p.history("search", false, "Broker 1")
+	})
+	withPipeline(t, "group is behind when evenkeel starts", func(p *pipeline) {
+		p.stop()
+		p.change(func() { p.billing.Speed = 0 })
+		time.Sleep(time.Hour)
+		p.startInstances(config.Shard{})
+		time.Sleep(time.Minute)
+		p.check(ofOwner("payments"), "too early to tell", "exit 3")
+		p.page("payments", "Unknown for payments")
+		p.check(ofOwner("search"), "exit 0")
+	})
+	withPipeline(t, "shards see rejected writes", func(p *pipeline) {
+		p.change(func() { p.Topics["orders"].MinISR = 3 })
+		p.startInstances(config.Shard{Index: 0, Of: 2}, config.Shard{Index: 1, Of: 2})
+		time.Sleep(time.Minute)
+		p.change(func() { p.Kill(p.Brokers[1]) })
+		time.Sleep(3 * time.Minute)
+		p.check(ofGroup("billing", 0), "exit 2")
+		p.check(ofOwner("payments"), "exit 2")
+		p.check(ofOwner("search"), "exit 0")
 	})
 	withPipeline(t, "group reads an offline partition", func(p *pipeline) {
 		p.change(func() {
@@ -246,6 +279,27 @@ func TestWaitOutlastsChanges(t *testing.T) {
 		opts.Wait = 3 * time.Minute
 		p.check(opts, "group billing-v2", "exit 2")
 		time.Sleep(time.Hour)
+		p.check(opts, "exit 0")
+	})
+	withPipeline(t, "group ignores a topic that was idle at first", func(p *pipeline) {
+		p.change(func() {
+			p.Topics["orders"].Rate = 0
+			p.CreateTopic("busy", 3, 3).Rate = 100
+			p.billing.Topics = []string{"orders", "busy"}
+		})
+		time.Sleep(2 * time.Minute)
+		p.change(func() { p.billing.Topics = []string{"busy"} })
+		p.after(25*time.Second, func() { p.Topics["orders"].Rate = 1 })
+		p.check(ofGroup("billing", 3*time.Minute), "it is not committing them", "exit 2")
+	})
+	withPipeline(t, "group reads an excluded topic", func(p *pipeline) {
+		p.change(func() {
+			p.CreateTopic("excluded", 3, 3).Rate = 10
+			p.AddGroup("billing-raw", "excluded").Speed = 0
+		})
+		p.check(ofGroup("billing-raw", 3*time.Minute), "monitors none of its topics", "exit 2")
+		opts := ofOwner("payments")
+		opts.Wait = 3 * time.Minute
 		p.check(opts, "exit 0")
 	})
 	withPipeline(t, "restart", func(p *pipeline) {

@@ -32,6 +32,9 @@ type Health struct {
 	Topics []string
 }
 
+// IsEmpty reports whether the cluster or shard is known to have nothing of the selection.
+func (h *Health) IsEmpty() bool { return len(h.Groups)+len(h.Topics)+len(h.Unknown) == 0 }
+
 // harmsEveryone lists the alerts of faults that no client can avoid, or behind which evenkeel cannot tell who is harmed.
 var harmsEveryone = []string{
 	alert.ClusterUnreachable.Name, alert.ZooKeeperQuorumLost.Name, alert.NoController.Name, alert.StatusUnknown.Name,
@@ -222,6 +225,7 @@ func (x *selected) findUnknown(h *Health) (reasons []string) {
 	undecided := cluster.UndecidedObjectives(s)
 	add("a strict or critical lag objective could not be checked", undecided, x.hasGroup)
 	add("only a running evenkeel can tell whether the lag of some groups is normal", h.Groups, x.needsInstance)
+	add("some groups are behind, and it is too early to tell whether they are catching up", h.Groups, x.awaitsStatus)
 	add("some topics could not be read", h.Topics, x.isTopicUnread)
 	if x.Owner != "" && slices.Contains(s.UnreadGroupPartitions(), true) {
 		reasons = append(reasons, "groups may be missing, because a coordinator is unavailable")
@@ -254,6 +258,18 @@ func (x *selected) needsInstance(name string) bool {
 		return false
 	}
 	return x.matters(g) && g.MaxLag > 0 && g.LagTime.Duration() > g.MaxLag
+}
+
+// awaitsStatus reports whether a group is beyond its objective, and has no problem only because its status is unknown.
+func (x *selected) awaitsStatus(name string) bool {
+	g := cluster.JudgedGroup(x.s, name)
+	if x.s.IsSinglePoll || g == nil || g.Verdict.Status != cluster.StatusUnknown {
+		return false
+	}
+	if !g.LateSince.IsZero() || g.UsualWait > 0 {
+		return false
+	}
+	return g.Alerts() && g.Waited.Duration() > g.MaxLag
 }
 
 func (x *selected) isTopicUnread(name string) bool {

@@ -17,7 +17,9 @@ type groupProgress struct {
 	KeepsRebalancing bool `json:"keeps_rebalancing"`
 	// IsUnassigned is true if the members should consume topics, but none has a partition.
 	IsUnassigned bool `json:"unassigned"`
-	IsLate       bool `json:"late"`
+	// IsUnmonitored is true if the members have partitions, but only in topics that are excluded or hidden.
+	IsUnmonitored bool `json:"unmonitored"`
+	IsLate        bool `json:"late"`
 	// IsOnTime is true if the group is known to meet its objective, or has none.
 	IsOnTime bool `json:"on_time"`
 	// IsOptional is true if nobody expects the group to be running now.
@@ -41,7 +43,6 @@ func newGroupProgress(s *cluster.Snapshot, g *cluster.Group) *groupProgress {
 		IsUnassigned:     g.Members > 0 && cluster.ConsumesTopics(g.Protocol) && g.Idle == g.Members,
 		IsLate:           isOverdue || !g.LateSince.IsZero(),
 		IsOnTime:         g.MaxLag == 0 || g.Waited.Known(),
-		IsOptional:       isOptional(g, s.Finished),
 		Partitions:       map[string]partitionProgress{},
 	}
 	for i := range g.Clients {
@@ -50,7 +51,8 @@ func newGroupProgress(s *cluster.Snapshot, g *cluster.Group) *groupProgress {
 	slices.Sort(p.Members)
 	// Groups are only read if the metadata was.
 	metadata, _ := s.Metadata.Get()
-	for name := range g.Owners() {
+	assigned := g.Owners()
+	for name := range assigned {
 		if t := metadata.Topic(name.Topic); t.IsMonitored() {
 			p.Partitions[name.String()] = partitionProgress{Committed: -1, End: t.End(name.Partition).Int(), Waiting: -1}
 		}
@@ -68,6 +70,8 @@ func newGroupProgress(s *cluster.Snapshot, g *cluster.Group) *groupProgress {
 			}
 		}
 	}
+	p.IsUnmonitored = len(assigned) > 0 && len(p.Partitions) == 0
+	p.IsOptional = p.IsUnmonitored || isOptional(g, s.Finished)
 	return p
 }
 

@@ -15,6 +15,8 @@ const (
 	// maxSteadyTime is how long a group must keep up with the same members. It exceeds the default session timeout of 45 s,
 	// for which Kafka keeps listing a consumer that has crashed.
 	maxSteadyTime = time.Minute
+	// maxCommitDelay is how long a message may wait in a partition that was idle. It is the commit interval of Kafka Streams.
+	maxCommitDelay = 30 * time.Second
 	// lagTolerance is the share of the new messages by which the lag may grow. It allows for commits every five seconds.
 	lagTolerance = 0.1
 )
@@ -164,6 +166,8 @@ func (t *groupTrial) obstacle() string {
 		return "it is rebalancing"
 	case now.IsUnassigned:
 		return "no partition is assigned to its members"
+	case now.IsUnmonitored:
+		return "evenkeel monitors none of its topics; check topics.include, topics.exclude and the ACLs"
 	case !now.hasMembers && now.KeepsRebalancing:
 		return "its members leave soon after they join"
 	case !now.hasMembers && len(t.samples) < 2:
@@ -181,12 +185,23 @@ func (t *groupTrial) obstacle() string {
 	case last.at.Sub(first.at) < t.steadyTime:
 		return "it has not been consuming with the same members for " + humanize.Duration(t.steadyTime)
 	default:
-		return compareSamples(first, last)
+		return compareSamples(first, t.waitingSample(), last)
 	}
 }
 
-// compareSamples returns why a group has not kept up between two samples, or "" if it has.
-func compareSamples(first, last groupPoll) string {
+// waitingSample returns the latest sample whose messages should have been committed by the last one.
+func (t *groupTrial) waitingSample() groupPoll {
+	last := t.samples[len(t.samples)-1]
+	for _, sample := range slices.Backward(t.samples) {
+		if last.at.Sub(sample.at) >= maxCommitDelay {
+			return sample
+		}
+	}
+	return t.samples[0]
+}
+
+// compareSamples returns why a group has not kept up between the first and the last sample, or "" if it has.
+func compareSamples(first, waiting, last groupPoll) string {
 	var written int64
 	for _, name := range slices.Sorted(maps.Keys(last.Partitions)) {
 		now := last.Partitions[name]
@@ -196,7 +211,7 @@ func compareSamples(first, last groupPoll) string {
 			return "its lag in " + name + " is unknown"
 		case !isKnown:
 			continue
-		case before.Waiting > 0 && now.Waiting > 0 && now.Committed <= before.Committed:
+		case waiting.Partitions[name].Waiting > 0 && now.Waiting > 0 && now.Committed <= before.Committed:
 			return "messages are waiting in " + name + ", and it is not committing them"
 		case !last.IsOnTime && now.Waiting > now.End-before.End:
 			return "it is catching up on messages of unknown age in " + name
