@@ -297,7 +297,8 @@ func TestWaitOutlastsChanges(t *testing.T) {
 			p.CreateTopic("excluded", 3, 3).Rate = 10
 			p.AddGroup("billing-raw", "excluded").Speed = 0
 		})
-		p.check(ofGroup("billing-raw", 3*time.Minute), "monitors none of its topics", "exit 2")
+		p.check(ofGroup("billing-raw", 3*time.Minute), "monitors none of its topics", "!exit 0")
+		p.check(ofGroup("billing-raw", 0), "no offsets or assignments in a monitored topic", "exit 3")
 		opts := ofOwner("payments")
 		opts.Wait = 3 * time.Minute
 		p.check(opts, "exit 0")

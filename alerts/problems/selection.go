@@ -226,6 +226,7 @@ func (x *selected) findUnknown(h *Health) (reasons []string) {
 	add("a strict or critical lag objective could not be checked", undecided, x.hasGroup)
 	add("only a running evenkeel can tell whether the lag of some groups is normal", h.Groups, x.needsInstance)
 	add("some groups are behind, and it is too early to tell whether they are catching up", h.Groups, x.awaitsStatus)
+	add("some groups have no offsets or assignments in a monitored topic", h.Groups, x.isUnmonitored)
 	add("some topics could not be read", h.Topics, x.isTopicUnread)
 	if x.Owner != "" && slices.Contains(s.UnreadGroupPartitions(), true) {
 		reasons = append(reasons, "groups may be missing, because a coordinator is unavailable")
@@ -258,6 +259,20 @@ func (x *selected) needsInstance(name string) bool {
 		return false
 	}
 	return x.matters(g) && g.MaxLag > 0 && g.LagTime.Duration() > g.MaxLag
+}
+
+// isUnmonitored reports whether a named group only reads topics that are excluded or hidden, if any.
+func (x *selected) isUnmonitored(name string) bool {
+	g := cluster.JudgedGroup(x.s, name)
+	if x.Owner != "" || g == nil || len(g.Topics) > 0 || !cluster.ConsumesTopics(g.Protocol) {
+		return false
+	}
+	for partition := range g.Owners() {
+		if len(x.partitionsOf(partition.Topic)) > 0 {
+			return false
+		}
+	}
+	return true
 }
 
 // awaitsStatus reports whether a group is beyond its objective, and has no problem only because its status is unknown.
