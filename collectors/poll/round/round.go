@@ -48,6 +48,8 @@ type Round struct {
 	Distrusted []kafka.Node
 	// FailedLeaders contains the brokers whose request for end or start offsets has failed.
 	FailedLeaders []kafka.Node
+	// ReusedStarts contains the topics whose start offsets may be from an earlier poll.
+	ReusedStarts map[string]bool
 	// HasListedGroups is true if any broker has listed a group.
 	HasListedGroups bool
 

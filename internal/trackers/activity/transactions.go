@@ -70,7 +70,7 @@ func (t *Transactions) add(s *cluster.Snapshot, scan *TransactionScan) {
 		open := cluster.OpenTransaction{PartitionName: name, TopicID: topic.Identity(), Offset: offset, Since: s.Finished, Seen: s.Finished}
 		old := t.open[name]
 		// When retention deletes the first message of a transaction, the last stable offset follows the start of the log.
-		start := cmp.Or(topic.Partition(name.Partition).Start, scan.Starts[name])
+		start := cmp.Or(scan.Starts[name], topic.Partition(name.Partition).Start)
 		isSame := offset == old.Offset || offset <= start.Int()
 		if isSame && old.TopicID == open.TopicID && old.Since.Before(open.Since) {
 			open.Since = old.Since

@@ -18,6 +18,7 @@ type poll struct {
 	metadata        *cluster.TopicMetadata
 	found           *cluster.Groups
 	hasTransactions bool
+	isSearchingAges bool
 	// mirrors contains the prefixes of the topics that MirrorMaker copies.
 	mirrors []string
 	// testLookups counts the lookups that park has requested from the next poll.

@@ -29,6 +29,9 @@ func WithNextPoll(lookups OffsetLookups) OffsetLookups {
 	return lookups
 }
 
+// HasNextPoll reports whether another poll will follow.
+func (l OffsetLookups) HasNextPoll() bool { return l.hasNextPoll }
+
 // put sets a value in a map that may still be nil, and returns the map.
 func put[K comparable, V any](m map[K]V, key K, value V) map[K]V {
 	if m == nil {

@@ -26,15 +26,23 @@ func (l *losses) observe(g *group) {
 			l.observeTopic(g, t)
 			continue
 		}
-		// What retention deletes in the meantime is no loss, even if the group starts again.
 		for j := range t.partitions {
-			t.partitions[j].history.deleted = deleted{}
+			t.partitions[j].history.deleted = deletedWhileUnused(&t.partitions[j])
 		}
 	}
 	if !g.OffsetsUnknown {
 		maps.DeleteFunc(g.history.lost, func(topic string, _ int) bool { return !g.hasOffsets(topic) })
 	}
 	g.Lost = maps.Clone(g.history.lost)
+}
+
+// deletedWhileUnused forgets what retention has deleted, which is no loss even if the group starts again. But a group
+// that has just advanced has read up to its commit, so the messages after that were still there when it resumed.
+func deletedWhileUnused(p *partition) deleted {
+	if p.hasChanged && cluster.OffsetAt(p.before).Before(p.commit.Offset) {
+		return deleted{start: p.Start, counted: p.commit.Offset}
+	}
+	return deleted{}
 }
 
 func (l *losses) observeTopic(g *group, t *topic) {
@@ -121,6 +129,10 @@ func (g *group) countLost(t *topic, p *partition) int64 {
 	}
 	// The start from before a gap is outdated, and the group may skip the deleted messages before the next poll.
 	if !isRecent && g.mayHaveWaited(p) && t.isLimited(p) {
+		start = p.Start
+	}
+	// This commit was read again after the start.
+	if p.commit.IsOvertaken {
 		start = p.Start
 	}
 	n := max(start.Int()-max(committed, d.counted.Int()), 0)

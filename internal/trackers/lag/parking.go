@@ -8,8 +8,8 @@ import (
 // parkAfter is how long an unused group must have been inactive before it is parked.
 const parkAfter = time.Hour
 
-// maxTestLookups keeps the tests of logs from crowding out the lookups for ages, since a poll makes only so many.
-const maxTestLookups = 500
+// maxTestLookups limits the tests of logs in one poll. Each log needs only one, and loses history until it has had it.
+const maxTestLookups = 2000
 
 // testMarks is how many recent marks a log needs to show that the timestamp found by its test is wrong.
 const testMarks = 8
@@ -32,7 +32,8 @@ func (g *group) park() {
 	for i := range g.topics {
 		t := &g.topics[i]
 		t.history.isParked = g.isParked(t)
-		if !t.history.isParked || !g.logs.isThinned {
+		// The tests must not crowd out the lookups for ages, since a poll makes only so many.
+		if !t.history.isParked || !g.logs.isThinned || g.isSearchingAges {
 			continue
 		}
 		// The next poll must still have the marks to check the response.

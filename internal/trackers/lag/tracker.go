@@ -86,6 +86,7 @@ func (t *Tracker) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 		metadata:        metadata,
 		found:           found,
 		hasTransactions: metadata.Topic(transactionsTopic) != nil,
+		isSearchingAges: s.IsSearchingAges,
 		mirrors:         mirrorPrefixes(metadata),
 	}
 	for g := range cluster.AllGroups(found) {

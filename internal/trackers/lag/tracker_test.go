@@ -40,7 +40,8 @@ type trackerTest struct {
 	lookUp func(at time.Time) TimestampOffset
 	asked  int
 	// keepsPolling is true for a server, and false for a command.
-	keepsPolling bool
+	keepsPolling    bool
+	isSearchingAges bool
 }
 
 func newTrackerTest(t *testing.T) *trackerTest {
@@ -73,6 +74,7 @@ func (f *trackerTest) poll() cluster.Group {
 	now.Partitions = append([]cluster.Partition(nil), f.topic.Partitions...)
 	s := clustertest.NewSnapshot(f.now.Sub(clustertest.T0), clustertest.Metadata(append(slices.Clip(f.more), now)...))
 	s.Outcomes[cluster.SourceOffsets] = cluster.Outcome{Started: f.now.Add(-100 * time.Millisecond), Finished: f.now}
+	s.IsSearchingAges = f.isSearchingAges
 	g := f.group
 	g.Topics = []cluster.GroupOffsets{{Topic: "t", ShareLags: f.shareLags}}
 	for i, c := range f.commits {
