@@ -65,6 +65,9 @@ func playOutage[T any](
 	if err != nil {
 		return healthy, outage, err
 	}
+	if err := sc.checkHealthy(ctx); err != nil {
+		return healthy, outage, err
+	}
 	if err := sc.startOutage(ctx); err != nil {
 		return healthy, outage, err
 	}

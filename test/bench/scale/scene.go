@@ -165,6 +165,15 @@ func (sc *scene) startOutage(ctx context.Context) error {
 	}
 }
 
+// checkHealthy fails if groups seem to lag before the outage, which happens if a poll takes longer than their objective.
+func (sc *scene) checkHealthy(ctx context.Context) error {
+	lagging, err := sc.laggingGroups(ctx)
+	if err != nil || lagging == 0 {
+		return err
+	}
+	return fmt.Errorf("%d groups are lagging before the outage: use a less busy machine, or a smaller cluster", lagging)
+}
+
 func (sc *scene) laggingGroups(ctx context.Context) (n int, err error) {
 	body, err := sc.get(ctx, "/metrics")
 	if err != nil {
