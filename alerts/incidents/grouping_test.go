@@ -119,7 +119,7 @@ func TestGroupsShareAnIncidentOnlyWithACauseOrAsACrowd(t *testing.T) {
 	}
 	s.polls(time.Minute, few...)
 	clustertest.Equal(t, "three have stopped together", s.count(), len(few)-2)
-	many := append(few, s.lagging(minUnrelatedCrowd)[len(few):]...)
+	many := slices.Concat(few, s.lagging(minUnrelatedCrowd)[len(few):])
 	s.polls(time.Minute, many...)
 	s.polls(time.Minute, many[:2]...)
 	const lagPending = "no alert yet: the delay of KafkaConsumerGroupLagging has not passed"

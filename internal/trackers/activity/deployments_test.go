@@ -13,7 +13,7 @@ import (
 // groupWith returns a group whose members have one letter each. A capital letter is the same client with another ID.
 func groupWith(members string) cluster.Group {
 	g := cluster.Group{Name: "g", Members: len(members)}
-	for _, id := range strings.Split(members, "") {
+	for id := range strings.SplitSeq(members, "") {
 		g.Clients = append(g.Clients, cluster.GroupClient{MemberID: id, ID: strings.ToLower(id)})
 	}
 	return g
