@@ -173,6 +173,10 @@ func (p *pass) expire() {
 		p.archive.add(in.describe())
 		return true
 	})
+	// Events survive a jump of the clock, but do not wait for a new record to trust it.
+	if p.now.Sub(p.LastJump.To) >= clockTrial {
+		p.events = slices.DeleteFunc(p.events, func(e Event) bool { return !isWithinDay(e.At, p.now) })
+	}
 	if !p.trustsClock(p.now) {
 		return
 	}
@@ -181,7 +185,6 @@ func (p *pass) expire() {
 		p.change(savePeaks)
 	}
 	p.Downtimes = slices.DeleteFunc(p.Downtimes, func(g Gap) bool { return g.To.Before(limit) })
-	p.events = slices.DeleteFunc(p.events, func(e Event) bool { return !isWithinDay(e.At, p.now) })
 	p.Notes = slices.DeleteFunc(p.Notes, func(n note) bool { return n.At.Before(limit) })
 }
 
