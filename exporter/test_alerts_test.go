@@ -64,6 +64,9 @@ func fireTest(t *testing.T, cfg *config.Config, wait time.Duration, name string,
 	return fmt.Sprint(out.String(), "error: ", err)
 }
 
+// endOfTest matches the end of a command that has succeeded, whoever sends the alert.
+const endOfTest = `group_by .*"failure".*\nerror: <nil>`
+
 func TestAlertTestIsScraped(t *testing.T) {
 	t.Parallel()
 	e := monitorForTests(t, config.Shard{}, "overrides: {KafkaConsumerGroupLagging: {labels: {team: x}}}")
@@ -75,7 +78,7 @@ func TestAlertTestIsScraped(t *testing.T) {
 		_, scrape = fetch(t, e, http.MethodGet, "/metrics")
 		return strings.Contains(scrape, "kafka_alert_firing{")
 	})
-	clustertest.WantText(t, <-done, `owner="billing"`, `severity="critical"`, `team="x"`, `env="prod"`, "scraped by", "error: <nil>")
+	clustertest.WantText(t, <-done, `owner="billing"`, `severity="critical"`, `team="x"`, `env="prod"`, "scraped by", endOfTest)
 	clustertest.WantText(t, scrape, `kafka_alerts{.*} 1`, `kafka_cluster_health{.*} 0`, `!kafka_problem_start_timestamp_seconds{.*test-`)
 	checkTestInPrometheus(t, scrape)
 
@@ -140,7 +143,7 @@ func TestAlertTestIsSent(t *testing.T) {
 	bad := urlOf(t, http.NotFoundHandler())
 	e := monitorForTests(t, config.Shard{}, fmt.Sprintf(`evaluate: true, annotations: {summary: custom}, alertmanagers: [{url: %q}]`, good))
 	out := fireTest(t, through(t, urlOf(t, e.Handler())), time.Minute, "KafkaConsumerGroupLagging", "consumergroup", "group1")
-	clustertest.WantText(t, out, `owner="billing"`, `severity="critical"`, "accepted by Alertmanager "+good, "error: <nil>")
+	clustertest.WantText(t, out, `owner="billing"`, `severity="critical"`, "accepted by Alertmanager "+good, endOfTest)
 	expect(t, e, "/api/v1/alerts", `"TEST by {{ ann }}: Consumer group group1`)
 
 	e = monitorForTests(t, config.Shard{}, fmt.Sprintf(`evaluate: true, alertmanagers: [{url: %q}, {url: %q}]`, good, bad))

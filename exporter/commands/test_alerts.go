@@ -175,10 +175,16 @@ func (o *AlertTestOptions) writeLimits(statuses []*api.AlertTestStatus) {
 		return
 	}
 	fmt.Fprintln(o.Out, "\nevenkeel cannot see any further. Check that the notification arrives. It resolves five minutes after the test ends.")
-	if !slices.ContainsFunc(statuses, func(s *api.AlertTestStatus) bool { return len(s.Deliveries) == 0 }) {
+	if slices.ContainsFunc(statuses, func(s *api.AlertTestStatus) bool { return len(s.Deliveries) == 0 }) {
+		o.writePrometheusLimits()
+	} else {
 		fmt.Fprintln(o.Out, "If it does not arrive, check the routes, silences and log of Alertmanager.")
-		return
 	}
+	fmt.Fprintln(o.Out, `Every group_by in Alertmanager needs the "failure" label. Otherwise, a real alert joins the test's notification and arrives late.`)
+}
+
+// writePrometheusLimits says what can happen to a test that Prometheus has scraped.
+func (o *AlertTestOptions) writePrometheusLimits() {
 	fmt.Fprintln(o.Out, "If it does not arrive, check the Alerts page of Prometheus, then the routes, silences and log of Alertmanager.")
 	fmt.Fprintln(o.Out, "Prometheus adds the labels of the target.")
 	if o.isRefutable() {
