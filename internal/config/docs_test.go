@@ -1,7 +1,6 @@
 package config
 
 import (
-	"bytes"
 	"os"
 	"reflect"
 	"regexp"
@@ -27,10 +26,6 @@ func TestDocumentedLogins(t *testing.T) {
 	files := regexp.MustCompile(`/etc/[a-z0-9./-]+`)
 	var mechanisms []Mechanism
 	for _, example := range yamlBlocks.FindAllSubmatch(data, -1) {
-		// These are values of the Helm chart.
-		if bytes.HasPrefix(example[1], []byte("extraVolumes")) {
-			continue
-		}
 		text := pemFiles.ReplaceAll(example[1], []byte("${1}_file: testdata/files/$1.pem"))
 		text = files.ReplaceAll(text, []byte("testdata/files/secret"))
 		if m := parse(t, string(text)).Clusters[0].Kafka.SASL.Mechanism; m != "" {

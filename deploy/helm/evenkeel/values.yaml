@@ -36,7 +36,7 @@ metrics:
 
 web:
   enableLifecycle: false        # allow POST /-/reload and, with users, /-/rebalance/...
-  enableAdminAPI: false         # allow [commands](../../../docs/planned-work.md#on-kubernetes) such as maintenance and elect with --url; needs users in web.config
+  enableAdminAPI: false         # allow [commands](../../../docs/reference/kubernetes.md#restart-script) such as maintenance and elect with --url; needs users in web.config
   adminUsers: []                # the users who may make changes; default: all, including the one that Prometheus scrapes with
   config:
     secret: ""                  # an existing Secret with a [web configuration](https://github.com/prometheus/exporter-toolkit/blob/master/docs/web-configuration.md)
