@@ -42,7 +42,7 @@ func (c *Client) DescribeCluster(ctx context.Context, n Node) (*ClusterDescripti
 	var allowed operations
 	if request.IncludeClusterAuthorizedOperations {
 		allowed = operations(response.ClusterAuthorizedOperations)
-		c.recordDenial(&c.operationsDenial, allowed.err())
+		c.recordDenial(&c.operationsDenial, maxDenialWait, allowed.err())
 	}
 	if allowed != unknownOperations {
 		d.Permissions = &cluster.Permissions{Alter: allowed.has(opAlter), Describe: allowed.has(opDescribe)}

@@ -38,7 +38,9 @@ func (c *Client) TopicConfigs(ctx context.Context, n Node, topics []string, sett
 // BrokerConfigs returns some settings of the node. Those that it does not have are missing, and those whose value it
 // hides are empty. A throttle rate is also missing if the broker does not apply it.
 func (c *Client) BrokerConfigs(ctx context.Context, n Node, settings ...string) (map[string]string, error) {
-	return unlessDenied(c, &c.broker(n).configsDenial, func() (map[string]string, error) { return c.describeBrokerConfigs(ctx, n, settings) })
+	return unlessDenied(c, &c.broker(n).configsDenial, maxDenialWait, func() (map[string]string, error) {
+		return c.describeBrokerConfigs(ctx, n, settings)
+	})
 }
 
 func (c *Client) describeBrokerConfigs(ctx context.Context, n Node, settings []string) (map[string]string, error) {

@@ -16,7 +16,7 @@ const metadataTopic = "__cluster_metadata"
 // Quorum returns the state of the controller quorum. Every KRaft broker forwards the
 // request to the active controller.
 func (c *Client) Quorum(ctx context.Context, n Node) (*cluster.Quorum, error) {
-	return unlessDenied(c, &c.quorumDenial, func() (*cluster.Quorum, error) { return c.describeQuorum(ctx, n) })
+	return unlessDenied(c, &c.quorumDenial, maxDenialWait, func() (*cluster.Quorum, error) { return c.describeQuorum(ctx, n) })
 }
 
 func (c *Client) describeQuorum(ctx context.Context, n Node) (*cluster.Quorum, error) {

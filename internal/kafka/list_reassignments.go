@@ -29,7 +29,11 @@ type Move struct {
 // brokers than the controller return [ErrNotController]. In KRaft they forward the request, and without a controller
 // the call may take until the deadline of ctx. The moves are also valid with [ErrLeaderUnchecked].
 func (c *Client) Reassignments(ctx context.Context, n Node) (Moves, error) {
-	moves, err := unlessDenied(c, &c.reassignmentsDenial, func() (Moves, error) { return c.listReassignments(ctx, n) })
+	maxWait := maxDenialWait
+	if c.Identity(n).Mode == cluster.ModeKRaft {
+		maxWait = maxControllerWait
+	}
+	moves, err := unlessDenied(c, &c.reassignmentsDenial, maxWait, func() (Moves, error) { return c.listReassignments(ctx, n) })
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +74,7 @@ func (c *Client) checkControllerLeads(ctx context.Context, n Node) (err error) {
 			return fmt.Errorf("%s: controller %d: too few other controllers are following it", n, quorum.Leader)
 		}
 	case identity.IsMigrating:
-		_, err = unlessDenied(c, &c.updateDenial, func() (any, error) { return nil, c.validateNoUpdate(ctx, n) })
+		_, err = unlessDenied(c, &c.updateDenial, maxDenialWait, func() (any, error) { return nil, c.validateNoUpdate(ctx, n) })
 	}
 	if IsRetriable(err) || Status(err) == cluster.BrokerTimeout {
 		return err

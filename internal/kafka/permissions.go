@@ -11,26 +11,30 @@ import (
 	"github.com/evenkeel/evenkeel/internal/util/retry"
 )
 
-// maxDenialWait is how long a newly granted permission can go unnoticed.
-const maxDenialWait = 5 * time.Minute
+const (
+	// maxDenialWait is how long a newly granted permission can go unnoticed.
+	maxDenialWait = 5 * time.Minute
+	// maxControllerWait is shorter, because only a new denial shows that a KRaft controller is still responding.
+	maxControllerWait = time.Minute
+)
 
 // recordDenial delays a request that needs a missing permission, because brokers log every denial.
-func (c *Client) recordDenial(denial *retry.Backoff, err error) {
+func (c *Client) recordDenial(denial *retry.Backoff, maxWait time.Duration, err error) {
 	if !IsUnauthorized(err) {
 		err = nil
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	denial.Record(c.now(), err, retry.Doubling(maxDenialWait))
+	denial.Record(c.now(), err, retry.Doubling(maxWait))
 }
 
 // unlessDenied sends a request, or repeats its recent denial.
-func unlessDenied[T any](c *Client, denial *retry.Backoff, send func() (T, error)) (value T, err error) {
+func unlessDenied[T any](c *Client, denial *retry.Backoff, maxWait time.Duration, send func() (T, error)) (value T, err error) {
 	if err := c.checkBackoff(denial); err != nil {
 		return value, err
 	}
 	value, err = send()
-	c.recordDenial(denial, err)
+	c.recordDenial(denial, maxWait, err)
 	return value, err
 }
 
@@ -60,7 +64,7 @@ func (o operations) err() error {
 // and later, which do not log the operations that they check for this answer. Kafka 2.3 would log each denied one.
 func (c *Client) lacksDescribeConfigs(ctx context.Context, n Node) bool {
 	request := &kmsg.MetadataRequest{Topics: noTopics, IncludeClusterAuthorizedOperations: true}
-	allowed, _ := unlessDenied(c, &c.operationsDenial, func() (operations, error) {
+	allowed, _ := unlessDenied(c, &c.operationsDenial, maxDenialWait, func() (operations, error) {
 		response, err := request.RequestWith(ctx, c.to(n, versionRange{oldest: 9, newest: 10}))
 		if err != nil {
 			return unknownOperations, err

@@ -55,14 +55,14 @@ func testAuthorizerLog(t *testing.T, kafka string) {
 		least, most int
 	}{
 		{`User:documented is Denied`, 0, 0},
-		{`User:tenant is Denied.* ListPartitionReassignments`, 1, 12},
+		{`User:tenant is Denied.* ListPartitionReassignments`, 1, 22},
 		{`User:tenant is Denied.* (DescribeCluster|Metadata)`, 1, 12},
 		{`User:tenant is Denied.* DescribeConfigs`, 1, 12},
 		{`User:tenant is Denied.* DescribeLogDirs`, 1, 15},
 		{`User:blind is Denied.*__evenkeel-acl-check`, 1, 3},
 		{`User:nogroups is Denied.*__evenkeel-acl-check`, 1, 3},
 		// Three users lack DESCRIBE on the cluster. On a busy machine, other classes log that the controller is slow.
-		{` ERROR kafka\.server\.`, 0, 3 * 12},
+		{` ERROR kafka\.server\.`, 0, 3 * 22},
 	} {
 		got := len(regexp.MustCompile(want.pattern).FindAll(log, -1))
 		t.Logf("%d lines match %q", got, want.pattern)
