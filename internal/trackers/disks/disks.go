@@ -50,6 +50,8 @@ const (
 	sharedWith = "(shared)"
 	// copyOf, followed by a topic, marks that a new replica of the topic was being copied at the last reading.
 	copyOf = "(copy)"
+	// retentionOf, followed by a topic, has the last known retention in seconds instead of a size.
+	retentionOf = "(retention)"
 )
 
 // NewForecaster returns a Forecaster with the sizes of an earlier process, which may be nil.
@@ -184,7 +186,7 @@ func (r *diskReading) addLargeTopic(topic string, l TopicLog, minSize int64) {
 		// The topic was small or absent at the last reading.
 		before = flatSizes(used.last().at, minSize)
 	}
-	keptBefore := r.knownBefore[r.key(topic)].log.Settings.OnDisk().Time
+	keptBefore := r.replaceRetention(topic, l.Settings.OnDisk().Time)
 	isRaised := keptBefore > 0 && l.Settings.OnDisk().Time > keptBefore
 	if isRaised && !l.keepsAll() && before.hasRisen(day) {
 		// Nothing is deleted until the oldest message reaches the new retention, as in a new topic of that age.
@@ -207,6 +209,18 @@ func (r *diskReading) addLargeTopic(topic string, l TopicLog, minSize int64) {
 		lasts := timeToGrow(l.missing(logs), rate)
 		r.disk.Growing = append(r.disk.Growing, cluster.GrowingTopic{Topic: topic, Rate: rate, Until: r.now.Add(lasts), IsCopied: true})
 	}
+}
+
+// replaceRetention saves the retention of a topic, and returns the one before. Zero means unknown.
+func (r *diskReading) replaceRetention(topic string, kept time.Duration) (before time.Duration) {
+	if saved := r.before[retentionOf+topic]; len(saved) > 0 {
+		before = time.Duration(saved.last().bytes) * time.Second
+	}
+	kept = cmp.Or(kept, before)
+	if kept > 0 {
+		r.sizes[retentionOf+topic] = logSizes{{r.now, int64(kept.Seconds())}}
+	}
+	return before
 }
 
 // fillsDisk reports whether a topic was expected to fill the disk at the last reading.

@@ -31,6 +31,10 @@ func TestDisksThatFit(t *testing.T) {
 		},
 		"traffic doubles":     {gigabytes: 185, logs: logs{weekly(constant(0.5).then(changed, constant(1)))}},
 		"retention is raised": {gigabytes: 85, logs: logs{{rate: constant(0.5), retention: 3 * day, raised: changed}}},
+		"retention is raised during a restart": {
+			gigabytes: 85,
+			logs:      logs{{rate: constant(0.5), retention: 3 * day, raised: 12*day + restartTime}},
+		},
 		"retention of an idle topic is raised": {
 			gigabytes: 60,
 			logs:      logs{{rate: constant(1).then(changed-2*day, constant(0)), retention: 2 * day, stuck: changed - 2*day, raised: changed}},
