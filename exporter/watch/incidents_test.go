@@ -41,3 +41,23 @@ func TestAlertContinuesFromEitherFile(t *testing.T) {
 		}
 	}
 }
+
+func TestOverdueAlertFiresInFirstPoll(t *testing.T) {
+	due := clustertest.T0.Add(-time.Hour)
+	for name, c := range map[string]struct{ savedAt, want time.Time }{
+		"no state":       {want: clustertest.T0},
+		"state of 0.9.0": {savedAt: clustertest.T0.Add(-time.Minute), want: due},
+	} {
+		w := newTestWatcher(t, unreachable, everyMinute, slog.New(slog.DiscardHandler))
+		defer w.reader.Close()
+		w.state.Update("a", false, func(saved *state.Cluster) { saved.Problems.At = c.savedAt })
+		s := clustertest.OnePartition(0, "up up up")
+		s.Problems = []cluster.Problem{{
+			Key:      cluster.BrokerKey(1),
+			Severity: cluster.SeverityWarning,
+			Alerts:   []cluster.AlertState{{Name: "KafkaBrokerDown", Subject: "1", Severity: "warning", Active: true, Fires: due}},
+		}}
+		w.Handle(analysis.Result{Snapshot: s})
+		clustertest.Equal(t, name, s.Alerts[0].Fired, c.want)
+	}
+}
