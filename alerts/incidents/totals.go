@@ -91,7 +91,8 @@ func isUnreachable(s *cluster.Snapshot) bool {
 func partitionStates(s *cluster.Snapshot) func(*cluster.Topic, *cluster.Partition) totals.State {
 	registered := s.RegisteredBrokers()
 	controller := s.Problem(cluster.KeyController)
-	cannotFailOver := controller != nil && controller.IsPresent()
+	// A controller that evenkeel merely cannot reach may still be working for clients.
+	cannotFailOver := controller != nil && controller.IsPresent() && !controller.Visibility
 	return func(t *cluster.Topic, p *cluster.Partition) totals.State {
 		health := cluster.HealthOfPartition(s, t, p, registered)
 		isFailing := health == cluster.TopicOffline || health == cluster.TopicUnderMinISR

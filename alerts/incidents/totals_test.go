@@ -32,6 +32,8 @@ func TestAvailabilityOfAPoll(t *testing.T) {
 	accepted.RestartPolicy.Risks = config.Risks{Accept: []config.AcceptedRisk{{Kind: string(cluster.RiskBrokerLoss)}}}
 	uncontrolled := poll(1, 2, []int32{1, 2}, silent)
 	uncontrolled.Problems = []cluster.Problem{{Key: cluster.KeyController, Observed: true}}
+	unconfirmed := poll(1, 2, []int32{1, 2}, silent)
+	unconfirmed.Problems = []cluster.Problem{{Key: cluster.KeyController, Observed: true, Visibility: true}}
 	for name, c := range map[string]struct {
 		poll *cluster.Snapshot
 		want totals.State
@@ -44,6 +46,7 @@ func TestAvailabilityOfAPoll(t *testing.T) {
 		"accepted":           {accepted, totals.Available},
 		"silent leader":      {poll(1, 2, []int32{1, 2}, silent), totals.Unknown},
 		"no failover":        {uncontrolled, totals.Impaired},
+		"silent controller":  {unconfirmed, totals.Unknown},
 		"unreachable":        {cutOff(cluster.BrokerRefused, cluster.BrokerTimeout), totals.Unreachable},
 		"rejected":           {cutOff(cluster.BrokerRefused, cluster.BrokerAuthError), totals.Unknown},
 		"never seen brokers": {cutOff(), totals.Unknown},
