@@ -61,6 +61,7 @@ func (in *Incident) completeTimes(p *Problem) {
 	}
 	if !p.End.IsZero() {
 		p.Current = ""
+		p.IsUnchecked = false
 	}
 }
 
@@ -139,6 +140,9 @@ func (in *Incident) describeFirstProblem() {
 	in.Title = cmp.Or(first.Current, first.Title)
 	if first.Returns > 0 {
 		in.Title += fmt.Sprintf(" (%d times)", first.Returns+1)
+	}
+	if first.IsUnchecked {
+		in.Title += " (not checked in the last poll)"
 	}
 	if first.Outage != "" {
 		in.Title += " (began in an outage: " + first.Outage + ")"

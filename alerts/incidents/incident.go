@@ -145,6 +145,8 @@ type Problem struct {
 	Title string `json:"title"`
 	// Current is what the last poll found. It is omitted once the problem has ended.
 	Current string `json:"current,omitempty"`
+	// IsUnchecked is true if the last poll could not check a problem that had not ended.
+	IsUnchecked bool `json:"unchecked,omitempty"`
 	// Reason is why, as far as evenkeel knew.
 	Reason string `json:"reason,omitempty"`
 	// Outage is the title of the outage in which the problem of a group or topic began.

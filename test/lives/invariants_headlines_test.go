@@ -115,6 +115,10 @@ func (l *life) faultInTimes(h incidents.Headline, title string) string {
 		margin += cluster.DataLossPeriod
 	}
 	last := cmp.Or(h.EndedAfter, h.End, time.Now())
+	// Such a headline only says what evenkeel has seen last.
+	if h.End.IsZero() && strings.Contains(title, "not checked") && l.truth.isObstructed() {
+		last = h.Start
+	}
 	admitsBreaks := h.Returns > 0 || strings.Contains(title, "recurring")
 	switch {
 	case !past.shown.overlaps(h.Start.Add(-margin), h.Start.Add(margin)):
