@@ -13,6 +13,8 @@ type brokerTruth struct {
 	// cutFrom contains when the broker was last cut off from each leader, and ownFault when it was last down or slow.
 	cutFrom  map[int32]time.Time
 	ownFault time.Time
+	// behindSince is since when it has had a replica out of sync without a break.
+	behindSince time.Time
 	// failures contains the past of its faults, by alert.
 	failures map[string]*pastFailure
 
@@ -42,6 +44,7 @@ func (t *truth) observePast(b *broker) {
 	t.observeService(b, known)
 	t.observeMode(b, known)
 	t.observePastFailures(b)
+	known.behindSince = since(known.behindSince, t.hasLaggingReplica(b))
 	known.removedSince = since(known.removedSince, !b.Serves() && !t.hasReplicas(b))
 }
 
