@@ -30,7 +30,7 @@ type Move struct {
 // the call may take until the deadline of ctx. The moves are also valid with [ErrLeaderUnchecked].
 func (c *Client) Reassignments(ctx context.Context, n Node) (Moves, error) {
 	maxWait := maxDenialWait
-	if c.Identity(n).Mode == cluster.ModeKRaft {
+	if identity := c.Identity(n); identity.Mode == cluster.ModeKRaft || identity.IsMigrating {
 		maxWait = maxControllerWait
 	}
 	moves, err := unlessDenied(c, &c.reassignmentsDenial, maxWait, func() (Moves, error) { return c.listReassignments(ctx, n) })
