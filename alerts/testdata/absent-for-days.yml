@@ -42,3 +42,21 @@ tests:
       - {expr: 'count(ALERTS{alertname="EvenkeelAbsent", kafka_cluster_id="C"}) or vector(0)', eval_time: 26h40m, exp_samples: [{labels: '{}', value: 1}]}
       - {expr: 'count(ALERTS{alertname="EvenkeelAbsent", kafka_cluster="old"}) or vector(0)', eval_time: 26h40m, exp_samples: [{labels: '{}', value: 1}]}
       - {expr: 'count(ALERTS{alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 27h40m, exp_samples: [{labels: '{}', value: 0}]}
+  # Instance a is down for 40 minutes, and returns with a new name for its cluster. An unrelated target is down throughout.
+  - name: a cluster is renamed while another target is down
+    interval: 4m
+    input_series:
+      - {series: 'up{job="pods", instance="other"}', values: 0x30}
+      - {series: 'up{job="pods", instance="a"}', values: 1x2 0x9 1x17}
+      - {series: 'evenkeel_build_info{job="pods", instance="a"}', values: 1x2 stale _x9 1x17}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="old", job="pods", instance="a"}', values: 0+240x2 stale}
+      - {series: 'evenkeel_poll_failures_total{kafka_cluster="old", job="pods", instance="a"}', values: 0x2 stale}
+      - {series: 'kafka_alerts{kafka_cluster="old", job="pods", instance="a"}', values: 0x2 stale}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="old", job="pods", instance="a", kafka_cluster_id="A", address="A:9092"}', values: 1x2 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="new", job="pods", instance="a"}', values: _x13 3120+240x17}
+      - {series: 'evenkeel_poll_failures_total{kafka_cluster="new", job="pods", instance="a"}', values: _x13 0x17}
+      - {series: 'kafka_alerts{kafka_cluster="new", job="pods", instance="a"}', values: _x13 0x17}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="new", job="pods", instance="a", kafka_cluster_id="A", address="A:9092"}', values: _x13 1x17}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="EvenkeelAbsent", kafka_cluster="old"}) or vector(0)', eval_time: 40m, exp_samples: [{labels: '{}', value: 1}]}
+      - {expr: 'count(ALERTS{alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 80m, exp_samples: [{labels: '{}', value: 0}]}
