@@ -25,6 +25,8 @@ type GroupMemory struct {
 	InZooKeeper bool `json:"in_zookeeper,omitempty"`
 	// Topics are those with offsets, if Kafka does not list them. The poller sets them.
 	Topics []string `json:"topics,omitempty"`
+	// Lagging is set by the poller.
+	Lagging LaggingTopics `json:"lagging,omitzero"`
 	// Protocol is set if the group does not consume topics. Kafka deletes such a group soon after its last member.
 	Protocol string               `json:"protocol,omitempty"`
 	Logs     map[string]GroupLogs `json:"logs,omitempty"`
@@ -37,6 +39,12 @@ type GroupMemory struct {
 	schedule
 	decision
 	forecast
+}
+
+// LaggingTopics are the topics in which a group was lagging when its offsets were last known.
+type LaggingTopics struct {
+	Names []string  `json:"names"`
+	Seen  time.Time `json:"seen"`
 }
 
 // GroupLogs is what evenkeel has learned about the logs of one topic of a group.
