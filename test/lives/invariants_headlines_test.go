@@ -115,11 +115,6 @@ func (l *life) faultInTimes(h incidents.Headline, title string) string {
 		margin += cluster.DataLossPeriod
 	}
 	last := cmp.Or(h.EndedAfter, h.End, time.Now())
-	// Such a headline only says what evenkeel has seen last.
-	isUnchecked := h.End.IsZero() && strings.Contains(title, "not checked")
-	if isUnchecked && l.truth.isObstructed() && len(past.shown) > 0 {
-		last = past.shown[len(past.shown)-1].lastTrue()
-	}
 	admitsBreaks := h.Returns > 0 || strings.Contains(title, "recurring")
 	switch {
 	case !past.shown.overlaps(h.Start.Add(-margin), h.Start.Add(margin)):

@@ -178,8 +178,10 @@ func (t *truth) noteProblem(key cluster.ProblemKey, isPresent bool, alerts ...st
 		past = &problemPast{alerts: alerts}
 		t.problems.pasts[key] = past
 	}
-	isShown := isPresent || past.shown.isTrue() && slices.ContainsFunc(alerts, t.mayOutlastFault)
-	past.shown = past.shown.observe(isShown, incidents.Retention)
+	// No poll may have seen the end of a fault just before evenkeel lost sight of it.
+	mayBeLastSeen := past.shown.overlaps(time.Now().Add(-t.settings.interval), time.Now())
+	mayGoOn := mayBeLastSeen && slices.ContainsFunc(alerts, t.mayOutlastFault)
+	past.shown = past.shown.observe(isPresent || mayGoOn, incidents.Retention)
 }
 
 // mayOutlastFault reports whether evenkeel cannot know that the fault of an alert is over, or that it will not come back.
