@@ -201,7 +201,7 @@ func TestOutageSurvivesStateFile(t *testing.T) {
 	}
 	clustertest.Equal(t, "restored state", restoredJSON(file.Cluster("a")), restoredJSON(in.file.Cluster("a")))
 	for _, p := range file.Cluster("a").Problems.Problems {
-		clustertest.Equal(t, "stored action", p.Action, "")
+		clustertest.Equal(t, "stored action", p.AdviceAsText, nil)
 	}
 }
 

@@ -26,11 +26,8 @@ var (
 		"including acknowledged ones.")
 )
 
-// FromText returns the advice of a problem that an earlier release has stored without IDs.
-func FromText(action string, steps Steps) (a Advice) {
-	if len(steps) == 0 && action != "" {
-		steps = Steps{{Text: action}}
-	}
+// FromSteps returns the advice of a problem that an earlier release has stored without IDs.
+func FromSteps(steps Steps) (a Advice) {
 	for _, step := range steps {
 		switch {
 		case strings.Contains(step.Text, "has not been able to check this"):

@@ -74,7 +74,7 @@ func (l *life) checkBackups(s *cluster.Snapshot) {
 		}
 		for _, p := range slices.Concat(s.Problems, s.RiskFindings()) {
 			if isStarted, isSaved := readAdvice(&p, c.broker); isStarted && !isSaved {
-				l.violate("advice deletes the last copy of messages", "%s on broker %d; %s: %s", c.partition, c.broker.ID, p.Text, p.Action)
+				l.violate("advice deletes the last copy of messages", "%s on broker %d; %s: %s", c.partition, c.broker.ID, p.Text, p.Action())
 			}
 		}
 		if s.Broker(c.broker.ID) != nil && s.IsUnregistered(c.broker.ID) && mayRestart(s, c.broker.ID) {

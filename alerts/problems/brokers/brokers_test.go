@@ -329,7 +329,7 @@ func TestSeveralBrokersDown(t *testing.T) {
 	s := clustertest.NewSnapshot(0, lastIn1, clustertest.Brokers("down down up")...)
 	all := problemstest.Problems(s)[0]
 	clustertest.Equal(t, "text", all.Text, "2 of 2 brokers are down (0, 1)")
-	clustertest.Equal(t, "start broker 1 first", strings.HasPrefix(all.Action, "Start broker 1 first"), true)
+	clustertest.Equal(t, "start broker 1 first", strings.HasPrefix(all.Action(), "Start broker 1 first"), true)
 	// Broker 1 has the last in-sync replica, so its own alert is KafkaOfflinePartitions.
 	for id, severity := range []cluster.Severity{cluster.SeverityWarning, cluster.SeverityCritical} {
 		p := s.Problem(cluster.BrokerKey(int32(id)))

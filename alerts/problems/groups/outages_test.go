@@ -95,8 +95,8 @@ func TestGroupInOutage(t *testing.T) {
 			s.Problems, _, _ = tracker.Update(s)
 		}
 		p := s.Problem(cluster.GroupKey("g"))
-		if alerts := len(p.ActiveAlerts()) > 0; alerts != c.alerts || strings.Contains(p.Action, alert.UnderMinISR.Name) != c.namesOutage {
-			t.Errorf("%s: alerts %t, because %s: %s", name, alerts, p.Reason, p.Action)
+		if alerts := len(p.ActiveAlerts()) > 0; alerts != c.alerts || strings.Contains(p.Action(), alert.UnderMinISR.Name) != c.namesOutage {
+			t.Errorf("%s: alerts %t, because %s: %s", name, alerts, p.Reason, p.Action())
 		}
 	}
 }
@@ -144,8 +144,8 @@ func TestGroupInTwoOutages(t *testing.T) {
 		), clustertest.Brokers("down up up")...)
 		s.Groups = outageSnapshot(0, "", nil).Groups
 		s.Problems, _, _ = tracker.Update(s)
-		if p := s.Problem(cluster.GroupKey("g")); len(p.ActiveAlerts()) > 0 || !strings.Contains(p.Action, named.Name) {
-			t.Errorf("without %s: %v, %s", disabled.Name, p.ActiveAlerts(), p.Action)
+		if p := s.Problem(cluster.GroupKey("g")); len(p.ActiveAlerts()) > 0 || !strings.Contains(p.Action(), named.Name) {
+			t.Errorf("without %s: %v, %s", disabled.Name, p.ActiveAlerts(), p.Action())
 		}
 	}
 }

@@ -743,12 +743,12 @@ func TestCauseAfterRestart(t *testing.T) {
 	g := f.poll()
 	after := problem()
 	clustertest.Equal(t, "status", g.Verdict.Status, cluster.StatusUnknown)
-	clustertest.Equal(t, "what to do", after.Action, before.Action)
+	clustertest.Equal(t, "what to do", after.Action(), before.Action())
 	clustertest.Equal(t, "the reason is that of before", strings.HasPrefix(after.Reason, before.Reason), true)
 
 	f.group.Members = 0
 	f.poll()
-	clustertest.Equal(t, "what to do when the members have left is the same", problem().Action == before.Action, false)
+	clustertest.Equal(t, "what to do when the members have left is the same", new(problem()).Action() == before.Action(), false)
 }
 
 // A topic may grow while no group of the snapshot has commits for it.

@@ -106,7 +106,7 @@ func Paragraph(action string) (text string) {
 // Describe returns all that some problems say.
 func Describe(problems []cluster.Problem) (text string) {
 	for _, p := range problems {
-		text += fmt.Sprintf("%s: %s | %s | %v | %s\n", p.Severity, p.Text, p.Reason, p.Effects, Paragraph(p.Action))
+		text += fmt.Sprintf("%s: %s | %s | %v | %s\n", p.Severity, p.Text, p.Reason, p.Effects, Paragraph(p.Action()))
 	}
 	return text
 }
