@@ -37,7 +37,11 @@ var (
 type lineFormat []linePart
 
 // linePart is a constant text, and the label value that followed it in the previous line. Most lines repeat that value.
-type linePart struct{ prefix, value, escaped string }
+type linePart struct {
+	prefix  string
+	value   string
+	escaped []byte
+}
 
 // newLineFormat returns the format of a family with kafka_cluster and those of labels that it does not have itself.
 func newLineFormat(f *Family, cluster string, labels map[string]string) (format lineFormat) {
@@ -60,7 +64,7 @@ func (f lineFormat) appendSeries(b []byte, values []string) []byte {
 		part := &f[i]
 		if value != part.value {
 			part.value = value
-			part.escaped = escape(value)
+			part.escaped = appendEscaped(part.escaped[:0], value)
 		}
 		b = append(b, part.prefix...)
 		b = append(b, part.escaped...)
@@ -69,20 +73,32 @@ func (f lineFormat) appendSeries(b []byte, values []string) []byte {
 }
 
 // escape returns a label value as it stands between the quotes.
-func escape(value string) string {
-	if len(value) <= MaxLabelValue && !hasSpecialByte(value) {
-		return value
-	}
-	return escapedInQuotes.Replace(LabelValue(value))
-}
+func escape(value string) string { return string(appendEscaped(nil, value)) }
 
-func hasSpecialByte(value string) bool {
+func appendEscaped(b []byte, value string) []byte {
+	value = LabelValue(value)
+	start := 0
 	for i := range len(value) {
-		if b := value[i]; b == '\\' || b == '"' || b < ' ' || b > '~' {
-			return true
+		switch c := value[i]; c {
+		case '\\', '"':
+			b = append(append(b, value[start:i]...), '\\', c)
+			start = i + 1
+		case '\n':
+			b = append(append(b, value[start:i]...), '\\', 'n')
+			start = i + 1
 		}
 	}
-	return false
+	return append(b, value[start:]...)
+}
+
+// isPlain reports whether a value has only printable ASCII characters and line feeds.
+func isPlain(value string) bool {
+	for i := range len(value) {
+		if b := value[i]; (b < ' ' || b > '~') && b != '\n' {
+			return false
+		}
+	}
+	return true
 }
 
 // MaxLabelValue is the maximum length of a label value in bytes. A name of 32 KB, which Kafka
@@ -92,6 +108,9 @@ const MaxLabelValue = 1000
 // LabelValue returns s as it is exported: without control characters, in valid UTF-8, because Prometheus would reject
 // the whole scrape, and if it is too long with a checksum instead of its end.
 func LabelValue(s string) string {
+	if len(s) <= MaxLabelValue && isPlain(s) {
+		return s
+	}
 	if strings.ContainsFunc(s, isSpelledOut) {
 		s = escapedControls.Replace(s)
 	}
