@@ -70,10 +70,8 @@ type load struct {
 	// written and committed are messages per second in the window.
 	written   float64
 	committed float64
-	// committedIn splits committed by topic.
-	committedIn map[string]float64
-	lag         int64
-	isBehind    bool
+	lag       int64
+	isBehind  bool
 	// hasUnseenWork is true if the member may be reading a partition whose commits evenkeel does not see.
 	hasUnseenWork bool
 	// speed is the messages per second that the member reads while it has a backlog, or 0 if that is unknown.
@@ -90,6 +88,8 @@ type flow struct {
 	cluster.PartitionName
 	owner *load
 	rate  float64
+	// committed is the messages per second that the owner has committed in it.
+	committed float64
 	// halves contains the rate in each half of the window.
 	halves [2]float64
 }
@@ -147,32 +147,47 @@ func (t *throughput) observe(g *group, backlogs map[cluster.PartitionName]bool) 
 
 // measureLoads returns the loads by member ID, and the flows of all assigned partitions.
 func measureLoads(g *group, backlogs map[cluster.PartitionName]bool) (loads map[string]*load, flows []flow, isComplete bool) {
-	owners := g.Owners()
+	// Unlike the result of Owners, this map takes no allocation for a small group.
+	owners := map[cluster.PartitionName]*cluster.GroupClient{}
+	for i := range slices.Backward(g.Clients) {
+		for name := range g.Clients[i].Partitions {
+			owners[name] = &g.Clients[i]
+		}
+	}
+	flows = make([]flow, 0, len(owners))
 	for i := range g.topics {
 		t := &g.topics[i]
 		for j := range t.partitions {
 			p := &t.partitions[j]
 			name := cluster.PartitionName{Topic: t.Name, Partition: p.ID}
-			if len(owners[name]) == 0 {
+			if owners[name] == nil {
 				continue
 			}
 			from, to := ratePeriod(g, p, nil, false)
 			if to.at <= from.at {
 				return nil, nil, false
 			}
-			id := owners[name][0].MemberID
+			id := owners[name].MemberID
 			delete(owners, name)
-			l := cmp.Or(loads[id], &load{})
-			loads = put(loads, id, l)
-			l.add(t, p, from, to)
+			if loads[id] == nil {
+				loads = put(loads, id, &load{})
+			}
+			l := loads[id]
+			l.add(p, from, to)
 			l.hasBacklog = l.hasBacklog || backlogs[name]
-			flows = append(flows, flow{PartitionName: name, owner: l, rate: writeRate(from, to), halves: g.writeRates(p, from, to)})
+			flows = append(flows, flow{
+				PartitionName: name,
+				owner:         l,
+				rate:          writeRate(from, to),
+				committed:     commitRate(from, to),
+				halves:        g.writeRates(p, from, to),
+			})
 		}
 	}
 	// Kafka also counts the partitions without commits when it divides them among the members.
-	for name, members := range owners {
+	for name, member := range owners {
 		flows = append(flows, flow{PartitionName: name})
-		if l := loads[members[0].MemberID]; l != nil && !isEmptyLog(g.metadata.Topic(name.Topic).Partition(name.Partition)) {
+		if l := loads[member.MemberID]; l != nil && !isEmptyLog(g.metadata.Topic(name.Topic).Partition(name.Partition)) {
 			l.hasUnseenWork = true
 		}
 	}
@@ -199,10 +214,9 @@ func (g *group) writeRates(p *partition, from, to point) [2]float64 {
 	return [2]float64{writeRate(from, middle), writeRate(middle, to)}
 }
 
-func (l *load) add(t *topic, p *partition, from, to point) {
+func (l *load) add(p *partition, from, to point) {
 	l.written += writeRate(from, to)
 	l.committed += commitRate(from, to)
-	l.committedIn = put(l.committedIn, t.Name, l.committedIn[t.Name]+commitRate(from, to))
 	l.lag += to.lag()
 	l.isBehind = l.isBehind || p.commit.Verdict.IsReading()
 	if p.hasChanged {
@@ -228,7 +242,7 @@ func (t *throughput) record(g *group, id string, l *load) {
 	}
 	points = append(points, next)
 	for len(points) > 3 && coversWindow(g, points[1:]) {
-		points = points[1:]
+		points = slices.Delete(points, 0, 1)
 	}
 	t.commits = put(t.commits, id, points)
 }
@@ -320,8 +334,14 @@ func judgeBusiestPartition(flows []flow, speed float64) *cluster.Capacity {
 	if !isTooBusy(busiest) {
 		return nil
 	}
+	var committedInTopic float64
+	for _, f := range flows {
+		if f.owner == busiest.owner && f.Topic == busiest.Topic {
+			committedInTopic += f.committed
+		}
+	}
 	// The messages of other topics may be what takes the member's time.
-	if l := busiest.owner; l.hasUnseenWork || l.committed > rateMargin*l.committedIn[busiest.Topic] {
+	if l := busiest.owner; l.hasUnseenWork || l.committed > rateMargin*committedInTopic {
 		return nil
 	}
 	c := &cluster.Capacity{Verdict: cluster.HotPartition, ReadRate: speed, Topic: busiest.Topic, WriteRate: busiest.rate}
