@@ -74,7 +74,12 @@ func Names() []string {
 
 // Importance returns the position of an alert in [Names].
 func Importance(name string) int {
-	return slices.IndexFunc(declared, func(a Alert) bool { return a.Name == name })
+	for i := range declared {
+		if declared[i].Name == name {
+			return i
+		}
+	}
+	return -1
 }
 
 // DefaultSeverity returns the severity of an alert without overrides, or "" if it has none.

@@ -111,13 +111,15 @@ func (fs *failures) sorted(isWanted func(*failure) bool) (all []*failure) {
 			all = append(all, f)
 		}
 	}
-	slices.SortFunc(all, func(a, b *failure) int {
-		if order := compareKeys(a.alertKey(), b.alertKey()); order != 0 {
-			return order
-		}
-		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Fault, b.Fault))
-	})
+	slices.SortFunc(all, compareFailures)
 	return all
+}
+
+func compareFailures(a, b *failure) int {
+	if order := compareKeys(a.alertKey(), b.alertKey()); order != 0 {
+		return order
+	}
+	return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Fault, b.Fault))
 }
 
 func anyFailure(*failure) bool { return true }

@@ -27,8 +27,8 @@ func TopicsOf(g *cluster.Group) []string {
 // addEarlierChanges gives incidents the changes that preceded their new topics and groups.
 func (p *pass) addEarlierChanges(findings []*finding) {
 	for _, f := range findings {
-		if m := p.members[f.key]; m != nil && f.group != nil {
-			m.in.noteTopicsOf(f.group, p.ownerOf(f.Key))
+		if f.member != nil && f.group != nil {
+			f.member.in.noteTopicsOf(f.group, p.ownerOf(f.Key))
 		}
 	}
 	for _, in := range p.live {

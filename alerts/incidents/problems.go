@@ -52,7 +52,7 @@ func (p *pass) begin(m *member, f *finding, start time.Time) {
 	if f.stage == stageOlder {
 		added.OrEarlier = true
 	}
-	listed := in.listedSubjects(f.key.Kind)
+	listed := p.listedSubjects(in, f.key.Kind)
 	if len(listed) < maxListed || listed[f.key.ProblemKey] {
 		m.known = added
 		in.Problems = append(in.Problems, added)
@@ -78,14 +78,15 @@ func (in *live) limitStages(key cluster.ProblemKey) {
 	in.MoreProblems++
 }
 
-func (in *live) listedSubjects(kind cluster.ProblemKind) map[cluster.ProblemKey]bool {
-	listed := map[cluster.ProblemKey]bool{}
+// listedSubjects returns a map that is valid until the next call. It is reused, because thousands of groups may join at once.
+func (p *pass) listedSubjects(in *live, kind cluster.ProblemKind) map[cluster.ProblemKey]bool {
+	clear(p.listed)
 	for _, known := range in.Problems {
 		if known.Key.Kind == kind {
-			listed[known.Key] = true
+			p.listed[known.Key] = true
 		}
 	}
-	return listed
+	return p.listed
 }
 
 func (p *pass) ownerOf(key cluster.ProblemKey) string {

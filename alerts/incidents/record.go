@@ -102,6 +102,8 @@ type pass struct {
 	// isBlind contains the incidents with a member that the poll could not check.
 	isBlind map[*live]bool
 	sent    []Notification
+	// listed is the result of listedSubjects.
+	listed map[cluster.ProblemKey]bool
 }
 
 // Observe records a poll, and returns the alerts that have fired or resolved in it. Shards other than the first record
@@ -120,6 +122,7 @@ func (r *Record) Observe(s *cluster.Snapshot, isFirstShard bool) []Notification 
 		restarting:  restartingNodes(s),
 		linked:      map[link]*live{},
 		isOvertaken: map[findingKey]bool{},
+		listed:      map[cluster.ProblemKey]bool{},
 		isBlind:     map[*live]bool{},
 	}
 	p.noteJump()

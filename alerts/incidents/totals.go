@@ -17,11 +17,13 @@ func (p *pass) addTotals(findings []*finding, isFirstShard bool) {
 	if isFirstShard {
 		poll.State, poll.Topics = availabilityOf(p.s)
 	}
+	poll.Lagging = slices.Grow(poll.Lagging, len(findings))
+	poll.Firing = slices.Grow(poll.Firing, len(p.firing))
 	for _, f := range findings {
 		if f.group == nil || !f.Observed || f.group.LateSince.IsZero() {
 			continue
 		}
-		poll.Lagging = append(poll.Lagging, totals.Group{Owner: problems.OwnerOf(p.s, f.Key), IsInOutage: p.isInOutage(f)})
+		poll.Lagging = append(poll.Lagging, totals.Group{Owner: problems.OwnerOf(p.s, f.Key), IsInOutage: f.isInOutage()})
 	}
 	for _, f := range p.firing {
 		poll.Firing = append(poll.Firing, totals.Alert{Name: f.Name, Owner: f.Owner})
@@ -35,12 +37,11 @@ func (p *pass) addTotals(findings []*finding, isFirstShard bool) {
 }
 
 // isInOutage reports whether a group is waiting for an outage to end, or is still part of its incident.
-func (p *pass) isInOutage(f *finding) bool {
+func (f *finding) isInOutage() bool {
 	if f.outage != "" {
 		return true
 	}
-	m := p.members[f.key]
-	return m != nil && m.in.Scope == ScopeCluster
+	return f.member != nil && f.member.in.Scope == ScopeCluster
 }
 
 // availabilityOf returns the state of the cluster, and the topics that are offline or reject writes.

@@ -9,7 +9,6 @@ import (
 	"github.com/evenkeel/evenkeel/alerts/ruler"
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/metrics"
 )
 
 // decisions returns the built-in alerts as series. Those that a snapshot has fired, and that still have a cause, are due.
@@ -17,7 +16,7 @@ func decisions(s *cluster.Snapshot, all []collectors.Alert) map[string]ruler.Dec
 	isDue := make(map[diagnosisKey]bool, len(s.Alerts))
 	for _, a := range s.Alerts {
 		if a.Inactive.IsZero() {
-			isDue[firedKeyOf(a)] = true
+			isDue[newDiagnosisKey(a.Name, a.Subject, a.Test)] = true
 		}
 	}
 	byName := map[string]ruler.Decision{}
@@ -37,20 +36,12 @@ func decisions(s *cluster.Snapshot, all []collectors.Alert) map[string]ruler.Dec
 	return byName
 }
 
-func firedKeyOf(a cluster.FiredAlert) diagnosisKey {
-	values := map[string]string{builtIn[a.Name].Label: metrics.LabelValue(a.Subject)}
-	if a.Test != "" {
-		values["failure"] = a.Test
-	}
-	return diagnosisKey{a.Name, values[builtIn[a.Name].Label], values["failure"]}
-}
-
 // firingIn returns a function that finds the alert of a built-in rule among those that are firing in a snapshot.
 func firingIn(s *cluster.Snapshot) ruler.FiringFunc {
 	firing := make(map[diagnosisKey][]*cluster.FiredAlert, len(s.Alerts))
 	for i, a := range s.Alerts {
 		if a.IsFiring() {
-			key := firedKeyOf(a)
+			key := newDiagnosisKey(a.Name, a.Subject, a.Test)
 			firing[key] = append(firing[key], &s.Alerts[i])
 		}
 	}

@@ -24,6 +24,7 @@ type Layout struct {
 
 // Layout puts each warning of data loss next to its step.
 func (a Advice) Layout() (l Layout) {
+	l.Entries = slices.Grow(l.Entries, len(a.Steps))
 	for i, step := range a.Steps {
 		e := Entry{Step: step, Label: "Then"}
 		switch {
@@ -53,8 +54,11 @@ func (a Advice) Flat() (steps Steps) {
 		return slices.Clip(a.Steps)
 	}
 	l := a.Layout()
+	steps = make(Steps, 0, len(l.Entries)+len(l.Warnings))
 	for _, e := range l.Entries {
-		e.Text = strings.Join(append([]string{e.Text}, e.Warnings...), "\n"+label)
+		for _, warning := range e.Warnings {
+			e.Text += "\n" + label + warning
+		}
 		steps = append(steps, e.Step)
 	}
 	for _, warning := range l.Warnings {
@@ -109,7 +113,7 @@ func (steps Steps) Command() string {
 }
 
 func (steps Steps) join(separator string, part func(Step) string) string {
-	var parts []string
+	parts := make([]string, 0, 8)
 	for _, step := range steps {
 		if text := part(step); text != "" {
 			parts = append(parts, text)
