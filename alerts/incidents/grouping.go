@@ -127,37 +127,46 @@ func (p *pass) comesBack(f *finding, in *live) bool {
 	if !p.mayContinue(in) || in.isCrowd() {
 		return false
 	}
+	// An incident that other servers have kept going is not recent for this one.
+	nodes := p.nodesOf(f)
+	if len(nodes) > 0 && !slices.ContainsFunc(in.Problems, func(known *Problem) bool { return p.mayBeRecentFor(nodes, known) }) {
+		return false
+	}
 	// Replicas that catch up follow both a fault and planned work, and also a broker that was only a part of an outage.
 	if f.Key == cluster.KeyReplicasLag && f.Severity == cluster.SeverityInfo {
-		return slices.ContainsFunc(p.subjectsOf(f), in.hadNode)
+		return slices.ContainsFunc(nodes, in.hadNode)
 	}
 	// A crash does not continue planned work, and planned work does not continue a crash.
 	if f.scope == ScopeCluster && in.IsPlanned != p.isPlanned(f) {
 		return false
 	}
-	// An incident that other brokers have kept going is not recent for this one.
-	if len(f.Brokers) > 0 && !slices.ContainsFunc(in.Problems, func(known *Problem) bool { return p.mayBeRecentFor(f, known) }) {
-		return false
+	// An imbalance follows the fault of a broker that is waiting to lead again.
+	if f.Key == cluster.KeyImbalance && slices.ContainsFunc(f.Nodes, in.hadNode) {
+		return true
 	}
 	// What a larger problem explains has not come back by itself.
 	return !f.Part && p.sharesSubject(f, in)
 }
 
-// mayBeRecentFor reports whether a problem has lasted until recently, and is not only about other brokers than a finding.
-func (p *pass) mayBeRecentFor(f *finding, known *Problem) bool {
+// mayBeRecentFor reports whether a problem has lasted until recently, and is not only about other brokers than some nodes.
+func (p *pass) mayBeRecentFor(nodes []string, known *Problem) bool {
+	// An imbalance can outlast a fault by any time, so it does not keep that fault recent.
+	if known.Key == cluster.KeyImbalance {
+		return false
+	}
 	if !known.End.IsZero() && p.now.Sub(known.End) > maxPause {
 		return false
 	}
-	return len(known.Brokers) == 0 || slices.ContainsFunc(f.Brokers, func(id int32) bool { return slices.Contains(known.Brokers, id) })
+	return len(known.Brokers) == 0 || slices.ContainsFunc(known.Brokers, func(id int32) bool { return slices.Contains(nodes, cluster.NodeName(id)) })
 }
 
 func (p *pass) sharesSubject(f *finding, in *live) bool {
 	return slices.ContainsFunc(p.subjectsOf(f), func(subject string) bool { return has(in.Subjects, subject) })
 }
 
-func (in *live) hadNode(subject string) bool {
-	isBroker := func(id int32) bool { return fmt.Sprint("node ", id) == subject }
-	return slices.Contains(in.Subjects, subject) || slices.ContainsFunc(in.Brokers, isBroker)
+func (in *live) hadNode(node string) bool {
+	isBroker := func(id int32) bool { return cluster.NodeName(id) == node }
+	return slices.Contains(in.Subjects, nodeSubject(node)) || slices.ContainsFunc(in.Brokers, isBroker)
 }
 
 // link notes the links of a member. A link to another incident shows that both are one.

@@ -74,6 +74,58 @@ func TestLinksMakeOneIncident(t *testing.T) {
 	}
 }
 
+func TestImbalanceLinksNoLaterFault(t *testing.T) {
+	for name, c := range map[string]struct {
+		followsFault bool
+		imbalanced   time.Duration
+		want         int
+	}{
+		"no earlier fault":             {imbalanced: 5 * time.Minute, want: 2},
+		"the broker comes back":        {followsFault: true, imbalanced: maxPause - 5*time.Minute, want: 1},
+		"the earlier fault is too old": {followsFault: true, imbalanced: maxPause + 5*time.Minute, want: 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t)
+			if c.followsFault {
+				s.polls(2*time.Minute, s.down(1, alert.BrokerDown))
+				s.polls(time.Minute)
+			}
+			imbalance := s.problem(cluster.KeyImbalance, alert.LeadershipImbalanced, "Leadership is imbalanced")
+			imbalance.Nodes = []string{"1"}
+			s.polls(c.imbalanced, imbalance)
+			clustertest.Equal(t, "incidents before the fault", s.count(), 1)
+			s.polls(2*time.Minute, imbalance, s.down(1, alert.BrokerUnreachable))
+			clustertest.Equal(t, "incidents", s.count(), c.want)
+		})
+	}
+}
+
+func TestOnlyRecentFaultComesBack(t *testing.T) {
+	for name, c := range map[string]struct {
+		key      cluster.ProblemKey
+		alert    *alert.Alert
+		severity cluster.Severity
+	}{
+		"a controller":           {cluster.KeyVoters, alert.QuorumAtRisk, cluster.SeverityWarning},
+		"replicas that catch up": {cluster.KeyReplicasLag, alert.UnderReplicated, cluster.SeverityInfo},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t)
+			first := s.down(1, alert.BrokerDown)
+			standing := s.down(2, alert.BrokerDown)
+			standing.Alerts = first.Alerts
+			s.polls(2*time.Minute, first, standing)
+			id := s.newest().ID
+			s.polls(maxPause+5*time.Minute, standing)
+			later := s.problem(c.key, c.alert, "Node 1 has another problem")
+			later.Severity = c.severity
+			later.Nodes = []string{"1"}
+			s.polls(time.Minute, standing, later)
+			clustertest.Equal(t, "problems of the first incident", len(s.Find(id).Problems), 2)
+		})
+	}
+}
+
 func TestLostSightLinksNoOlderFault(t *testing.T) {
 	s := newScene(t)
 	old := s.down(1, alert.BrokerDown)

@@ -79,12 +79,28 @@ func (p *pass) isOlderThanHider(f *finding) bool {
 
 // nodes returns the servers that have the problem of a finding, or cause it.
 func (f *finding) nodes() []string {
+	// The brokers of an imbalance are healthy, and only waiting to lead again.
+	if f.Key == cluster.KeyImbalance {
+		return nil
+	}
 	nodes := slices.Clone(f.Nodes)
 	for _, id := range f.Brokers {
 		nodes = append(nodes, cluster.NodeName(id))
 	}
 	return nodes
 }
+
+// nodesOf returns the nodes of a finding. Replicas that are expected to catch up have no culprits, so they get the nodes
+// that are restarting.
+func (p *pass) nodesOf(f *finding) []string {
+	nodes := f.nodes()
+	if len(nodes) == 0 && f.Key == cluster.KeyReplicasLag {
+		return p.restarting
+	}
+	return nodes
+}
+
+func nodeSubject(node string) string { return "node " + node }
 
 // plannedWorkOf returns subjectRoll or subjectMaintenance, or "" for a fault.
 func (p *pass) plannedWorkOf(f *finding) string {
@@ -103,13 +119,8 @@ func (p *pass) subjectsOf(f *finding) (all []string) {
 	if f.scope == scopeReassignment {
 		return movedTopics(p.s)
 	}
-	nodes := f.nodes()
-	// Replicas that are expected to catch up have no culprits.
-	if len(nodes) == 0 && f.Key == cluster.KeyReplicasLag {
-		nodes = p.restarting
-	}
-	for _, node := range nodes {
-		all = append(all, "node "+node)
+	for _, node := range p.nodesOf(f) {
+		all = append(all, nodeSubject(node))
 	}
 	if len(all) == 0 {
 		all = append(all, f.key.String())
