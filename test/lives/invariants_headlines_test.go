@@ -201,7 +201,7 @@ func (l *life) checkLinks(in *incidents.Incident) {
 	for i, p := range byStart {
 		isAfterBreak := i > 0 && p.Start.After(end) && t.disturbed.longestBreak(end, p.Start) > 0
 		mayBeRoll := t.restarting.overlaps(in.Start.Add(-slack), end) && t.restarting.overlaps(p.Start.Add(-slack), p.Start.Add(slack))
-		isOtherSubject := problems.Placeholder(p.Key) != "" && !earlier[p.Key.Subject]
+		isOtherSubject := problems.Placeholder(p.Key) != "" && !earlier[p.Key.Subject] && !continuesServer(p, byStart[:i])
 		// Groups that began within minutes of each other may be a crowd.
 		mayBeCrowd := p.Key.Kind == cluster.KindGroup && len(in.Groups.Names) > 2 && p.Start.Sub(in.Start) <= slack
 		if isAfterBreak && isOtherSubject && !mayBeRoll && !mayBeCrowd {
@@ -214,6 +214,15 @@ func (l *life) checkLinks(in *incidents.Incident) {
 		}
 		end = slices.MaxFunc([]time.Time{end, cmp.Or(p.End, time.Now())}, time.Time.Compare)
 	}
+}
+
+// continuesServer reports whether a problem is that of a server which a problem of the whole cluster has named in the 30
+// minutes before, such as "2 of 3 brokers are down (0, 1)". The state of such a problem lists its servers.
+func continuesServer(p *incidents.Problem, earlier []*incidents.Problem) bool {
+	return slices.ContainsFunc(earlier, func(other *incidents.Problem) bool {
+		isRecent := p.Start.Sub(other.End) <= 30*time.Minute
+		return isRecent && other.Key.Subject == "" && slices.Contains(strings.Fields(other.State), p.Key.Subject)
+	})
 }
 
 func (p period) String() string {
