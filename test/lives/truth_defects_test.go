@@ -58,6 +58,9 @@ func (t *truth) observeDefects() {
 	for request := range t.Failures {
 		add(true, request, "fails")
 	}
+	// Each of these is a cause of its own for EvenkeelDegraded.
+	add(t.hasUnmatchedObjective(), "no topic for the objective", t.settings.traffic.topic)
+	add(t.cannotElect(), "automatic elections cannot work")
 	if !maps.Equal(before, d.present) {
 		d.changed = now
 	}

@@ -49,7 +49,7 @@ func (t *truth) observeTraffic() {
 	objective := t.settings.traffic
 	switch known := t.traffic[objective.topic]; {
 	case known == nil:
-	case known.topic == nil:
+	case t.hasUnmatchedObjective():
 		t.demand("an objective applies to no topic: "+objective.topic, 10*time.Minute, "EvenkeelDegraded")
 	case objective.maxSilence > 0:
 		t.observeSilence(known, objective.maxSilence)
@@ -60,6 +60,12 @@ func (t *truth) observeTraffic() {
 			t.demand("unexpected messages came to "+objective.topic, 0, alert)
 		}
 	}
+}
+
+// hasUnmatchedObjective reports whether the topic of the objective does not exist, or is excluded.
+func (t *truth) hasUnmatchedObjective() bool {
+	known := t.traffic[t.settings.traffic.topic]
+	return known != nil && known.topic == nil
 }
 
 func (t *truth) observeWrites(name string, known *trafficTruth) {
