@@ -86,7 +86,7 @@ func laggingTopics(s *cluster.Snapshot, g *cluster.Group) (names []string) {
 	return names
 }
 
-// vanished returns by topic the groups that were lagging in it, if the metadata or their offsets now lack it.
+// vanished returns by topic the groups that were lagging in it, if an ACL may be hiding it now.
 func (h *hiddenTopics) vanished(r *round.Round, groups *cluster.Groups) map[string][]*cluster.Group {
 	metadata, _ := r.Metadata.Get()
 	vanished := map[string][]*cluster.Group{}
@@ -96,14 +96,25 @@ func (h *hiddenTopics) vanished(r *round.Round, groups *cluster.Groups) map[stri
 			continue
 		}
 		for _, topic := range l.Names {
-			hasOffsets := slices.ContainsFunc(g.Topics, func(t cluster.GroupOffsets) bool { return t.Topic == topic })
-			isVisible := hasOffsets && metadata.Topic(topic) != nil
-			if !isVisible && r.Config.Topics.Match(topic) {
+			if mayBeHidden(metadata, g, topic) && r.Config.Topics.Match(topic) {
 				vanished[topic] = append(vanished[topic], g)
 			}
 		}
 	}
 	return vanished
+}
+
+func mayBeHidden(metadata *cluster.TopicMetadata, g *cluster.Group, topic string) bool {
+	t := metadata.Topic(topic)
+	// No ACL hides the name of a topic in ZooKeeper.
+	if t == nil {
+		return !metadata.DeletionsKnown
+	}
+	// The group may never have committed there, but brokers would also deny the end offsets.
+	if slices.ContainsFunc(t.Partitions, func(p cluster.Partition) bool { return p.End.Known() }) {
+		return false
+	}
+	return !slices.ContainsFunc(g.Topics, func(offsets cluster.GroupOffsets) bool { return offsets.Topic == topic })
 }
 
 // check returns nil if evenkeel may describe a topic. It repeats a recent denial, because brokers log each one.
