@@ -198,11 +198,41 @@ func TestStartsAreAbsentAfterAFailure(t *testing.T) {
 	})
 }
 
+// The first messages after a quiet time are deleted before a poll has seen them, and the group skips them before the next.
+func TestLossInAQuietTopic(t *testing.T) {
+	for _, isCommand := range []bool{false, true} {
+		playTurns(t, func(c *turns) {
+			c.isCommand = isCommand
+			c.each(func(x turnTopic) {
+				x.log.Topic.Rate = 0
+				x.log.Topic.Retention = 7 * day
+			})
+			// The configs are read every five minutes.
+			c.polls(24)
+			c.each(func(x turnTopic) {
+				x.live.Run(1, 0)
+				x.log.Topic.Rate = 10
+			})
+			c.advance()
+			c.each(func(x turnTopic) { x.log.Start = x.live.Commits[x.name][0] + 100 })
+			c.read()
+			c.each(func(x turnTopic) {
+				x.log.Topic.Rate = 0
+				x.live.Commit(x.log, x.log.End)
+			})
+			c.polls(6)
+			losses := c.count(func(x turnTopic) bool { return c.lost(x.live, x) == 100 })
+			clustertest.Equal(t, fmt.Sprint("losses with all starts read: ", isCommand), losses, turnTopics)
+		})
+	}
+}
+
 // The group pauses for two polls, and DeleteRecords overtakes it before the first, which takes it for keeping up.
 func TestLossBetweenTurns(t *testing.T) {
 	playTurns(t, func(c *turns) {
 		c.each(func(x turnTopic) { x.live.Run(1, 0) })
 		c.advance()
+		c.each(func(x turnTopic) { x.live.Commit(x.log, x.live.Commits[x.name][0]+1) })
 		c.each(func(x turnTopic) { x.log.Start = x.live.Commits[x.name][0] + 100 })
 		c.read()
 		c.polls(1)

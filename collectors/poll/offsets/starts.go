@@ -18,31 +18,60 @@ import (
 // because a group that has just skipped deleted messages is no longer behind.
 type urgentTopics map[string]time.Time
 
-// reusableStarts returns the topics whose start offsets this poll need not read, as the previous poll had them.
-func (p *Reader) reusableStarts(r *round.Round, metadata *cluster.TopicMetadata) map[string]*cluster.Topic {
+// reusableTopic is a topic as the previous poll had it, with the offsets that its groups have now.
+type reusableTopic struct {
+	before *cluster.Topic
+	groups []*cluster.GroupOffsets
+}
+
+// reusableStarts returns the topics whose start offsets this poll need not read.
+func (p *Reader) reusableStarts(r *round.Round, metadata *cluster.TopicMetadata) map[string]reusableTopic {
 	if p.urgent == nil {
 		p.urgent = urgentTopics{}
 	}
 	maps.DeleteFunc(p.urgent, func(_ string, at time.Time) bool { return r.Started.Sub(at) > round.MaxReuse })
-	if groups, ok := r.Groups.Get(); ok {
-		for g := range cluster.AllGroups(groups) {
-			p.urgent.addGroup(r, g, metadata)
-		}
+	groups, ok := r.Groups.Get()
+	if !ok {
+		groups = &cluster.Groups{}
+	}
+	for g := range cluster.AllGroups(groups) {
+		p.urgent.addGroup(r, g, metadata)
 	}
 	// The advice for a hanging transaction depends on whether its first message still exists.
 	for _, open := range r.Prev.Transactions.Lasting {
 		p.urgent[open.Topic] = r.Started
 	}
-	reusable := map[string]*cluster.Topic{}
-	r.ReusedStarts = map[string]bool{}
+	reusable := make(map[string]reusableTopic, len(p.reused))
+	r.ReusedStarts = make(map[string]bool, len(p.reused))
 	for i := range metadata.Topics {
 		t := &metadata.Topics[i]
 		if before := r.PrevTopic(t); before != nil && !r.HasTurn(t.Name) && p.urgent[t.Name].IsZero() {
-			reusable[t.Name] = before
+			reusable[t.Name] = reusableTopic{before: before}
 			r.ReusedStarts[t.Name] = true
 		}
 	}
+	for g := range cluster.AllGroups(groups) {
+		for i, offsets := range g.Topics {
+			if t, isReusable := reusable[offsets.Topic]; isReusable {
+				t.groups = append(t.groups, &g.Topics[i])
+				reusable[offsets.Topic] = t
+			}
+		}
+	}
 	return reusable
+}
+
+// hasUntouchedMessages reports whether a log has grown, and a group has committed none of the new messages. If they have
+// been deleted, the group may skip them before the next poll could find it behind.
+func (t reusableTopic) hasUntouchedMessages(p *cluster.Partition) bool {
+	previousEnd := t.before.End(p.ID)
+	if !previousEnd.Before(p.End) {
+		return false
+	}
+	return slices.ContainsFunc(t.groups, func(g *cluster.GroupOffsets) bool {
+		i, found := cluster.FindCommit(g.Commits, p.ID)
+		return found && g.Commits[i].Offset == previousEnd
+	})
 }
 
 // addGroup adds the topics in which a group could lose messages that were there in the previous poll.
@@ -82,11 +111,11 @@ func (r *leaderReader) readStarts(ctx context.Context) error {
 		reusable := r.reusable[topic]
 		for _, id := range ids {
 			p := t.Partition(id)
-			switch before := reusable.Partition(id); {
+			switch before := reusable.before.Partition(id); {
 			// A log that ends at 0 also starts there.
 			case p.End == cluster.OffsetAt(0):
 				p.Start = p.End
-			case continues(p, before):
+			case continues(p, before) && !reusable.hasUntouchedMessages(p):
 				p.Start = before.Start
 			default:
 				requested[topic] = append(requested[topic], id)

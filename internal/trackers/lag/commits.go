@@ -244,7 +244,7 @@ func (t *topicHistory) discardStaleOffsets(offsets *cluster.GroupOffsets) {
 		if last < 0 {
 			continue
 		}
-		i, found := findCommit(offsets.Commits, int32(id))
+		i, found := cluster.FindCommit(offsets.Commits, int32(id))
 		switch {
 		case !found:
 			offsets.Commits = slices.Insert(offsets.Commits, i, cluster.Commit{Partition: int32(id), Offset: cluster.UnknownOffset})
@@ -252,15 +252,6 @@ func (t *topicHistory) discardStaleOffsets(offsets *cluster.GroupOffsets) {
 			offsets.Commits[i].Offset = cluster.UnknownOffset
 		}
 	}
-}
-
-// findCommit returns the index of the commit of a partition, or where it belongs.
-func findCommit(commits []cluster.Commit, partition int32) (index int, found bool) {
-	// Most groups have a commit for every partition.
-	if uint(partition) < uint(len(commits)) && commits[partition].Partition == partition {
-		return int(partition), true
-	}
-	return slices.BinarySearchFunc(commits, partition, func(c cluster.Commit, id int32) int { return cmp.Compare(c.Partition, id) })
 }
 
 // activity is when a group had members or new commits. Times are zero if evenkeel has not seen that.

@@ -193,7 +193,7 @@ func isUncommitted(p *cluster.Partition, commits []cluster.Commit) bool {
 	if p == nil {
 		return false
 	}
-	_, hasCommit := findCommit(commits, p.ID)
+	_, hasCommit := cluster.FindCommit(commits, p.ID)
 	isEmpty := p.End.Known() && p.End == p.Start
 	return !hasCommit && !isEmpty
 }
