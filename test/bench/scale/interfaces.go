@@ -149,7 +149,7 @@ func (sc *scene) peakWithBrowsers(ctx context.Context, n int) (int64, error) {
 	if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", sc.cmd.Process.Pid), []byte("5"), 0); err != nil {
 		return 0, err
 	}
-	for range outagePolls {
+	for range *outagePolls {
 		err := sc.betweenPolls(ctx, func() error {
 			_, err := sc.idle()
 			return errors.Join(err, sc.refresh(ctx, n), sc.refresh(ctx, n))

@@ -10,9 +10,6 @@ import (
 	"time"
 )
 
-// outagePolls is how many polls each phase measures.
-const outagePolls = 8
-
 // phase is what evenkeel needs while its cluster is healthy, or in an outage.
 type phase struct {
 	footprint
@@ -28,7 +25,7 @@ func compareOutages(ctx context.Context, binary, dir string, sizes []string) err
 		}
 		// Dead groups would take no part in the outage.
 		sh.dead = 0
-		healthy, outage, err := playOutage(ctx, binary, dir, sh, measuring(outagePolls))
+		healthy, outage, err := playOutage(ctx, binary, dir, sh, measuring(*outagePolls))
 		if err != nil {
 			return fmt.Errorf("%s: %w", size, err)
 		}
