@@ -3,7 +3,7 @@
 #   docker build --build-arg REVISION=$(git rev-parse --short HEAD) -t evenkeel .
 
 # Cross-compile, which is faster than emulating the target platform.
-FROM --platform=$BUILDPLATFORM golang:1.26-trixie AS build
+FROM --platform=$BUILDPLATFORM golang:1.27-trixie AS build
 # A cached image may be older than go.mod demands. Go then downloads that release.
 ENV GOTOOLCHAIN=auto
 WORKDIR /src

@@ -13,7 +13,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 45
     # As root on Debian, make test installs what it needs.
-    container: golang:1.26-bookworm
+    container: golang:1.27-bookworm
     env:
       # The image may be older than the release of Go that go.mod names.
       GOTOOLCHAIN: auto

@@ -2,7 +2,7 @@
 // dependency of evenkeel.
 module github.com/evenkeel/evenkeel/deploy/test
 
-go 1.26.7
+go 1.27.0
 
 require (
 	github.com/compose-spec/compose-go/v2 v2.16.2

@@ -30,7 +30,7 @@ import (
 type bearerSession struct{ want func() string }
 
 func (s bearerSession) step(clientMessage []byte) ([]byte, bool, error) {
-	if string(clientMessage) == `\x01` {
+	if string(clientMessage) == "\x01" {
 		return nil, true, errors.New("wrong token") // after the error challenge
 	}
 	if string(clientMessage) != s.want() {

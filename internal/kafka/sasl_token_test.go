@@ -158,7 +158,7 @@ func TestTokenProviderRenewal(t *testing.T) {
 type awsSession struct{ keyID, region string }
 
 func (s awsSession) step(clientMessage []byte) ([]byte, bool, error) {
-	if string(clientMessage) == `\x01` {
+	if string(clientMessage) == "\x01" {
 		return nil, true, errors.New("wrong token")
 	}
 	if err := s.check(string(clientMessage)); err != nil {
