@@ -13,8 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/extension"
+	"github.com/yuin/goldmark/v2/extension"
+	"github.com/yuin/goldmark/v2/parser"
+	markdownhtml "github.com/yuin/goldmark/v2/renderer/html"
 
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/test/testbed"
@@ -48,8 +49,10 @@ func commandsOfRunbook(t *testing.T, alert string) []string {
 	if !ok {
 		t.Fatalf("%s has no runbook", alert)
 	}
+	document := parser.New(parser.WithExtensions(extension.TableParser)).Parse(text)
+	renderer := markdownhtml.New(markdownhtml.WithExtensions(extension.TableHTMLRenderer))
 	var page strings.Builder
-	must(t, goldmark.New(goldmark.WithExtensions(extension.Table)).Convert(text, &page))
+	must(t, renderer.Render(&page, text, document))
 	return commandsInHTML(page.String())
 }
 
