@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
@@ -106,11 +106,27 @@ func explainSyntax(name string, data []byte, err error) error {
 			return fmt.Errorf("%s:%d: %s", name, line, b.problem)
 		}
 	}
-	// The name of the anchor may be a password.
-	if strings.Contains(err.Error(), "unknown anchor") {
-		err = errors.New("a value that begins with * refers to an anchor, and there is none of this name above; quote the value if it is not a reference")
+	if cause, ok := errors.AsType[*yaml.LoadError](err); ok {
+		err = errors.New(describeSyntax(cause))
+		if cause.Mark.Line > 0 {
+			name = fmt.Sprintf("%s:%d", name, cause.Mark.Line)
+		}
 	}
 	return fmt.Errorf("%s: %s", name, strings.Join(strings.Fields(WithoutSecrets(err).Error()), " "))
+}
+
+// describeSyntax returns the cause of an error. It leaves out anchors and keys that may be passwords.
+func describeSyntax(err *yaml.LoadError) string {
+	switch {
+	case strings.Contains(err.Message, "unknown anchor"):
+		return "a value that begins with * refers to an anchor, and there is none of this name above; quote the value if it is not a reference"
+	case strings.Contains(err.Message, "as a map key"):
+		return "a key must be a single value, not a list or a mapping; quote a value that begins with { or ["
+	case err.ContextMsg != "" && err.ContextMark.Line != err.Mark.Line:
+		// A quote or bracket that is not closed is only noticed further down.
+		return fmt.Sprintf("%s %s that begins in line %d", err.Message, err.ContextMsg, err.ContextMark.Line)
+	}
+	return err.Message
 }
 
 var curlyQuoted = regexp.MustCompile(`^[“”„‘’‚][^“”„‘’‚]*[“”‘’]$`)

@@ -39,7 +39,7 @@ func minimal(more string) string {
 }
 
 // TestInvalidFiles compares errors with testdata/bad/places.txt, which has the file, the line
-// and the key of each mistake. Errors of the YAML library have no place.
+// and the key of each mistake. Errors of the YAML library have no key.
 func TestInvalidFiles(t *testing.T) {
 	places, err := os.ReadFile("testdata/bad/places.txt")
 	if err != nil {
@@ -69,6 +69,16 @@ func TestInvalidFiles(t *testing.T) {
 	}
 }
 
+// The YAML library notices these mistakes in a later line.
+func TestSyntaxErrorNamesWhereItBegins(t *testing.T) {
+	for _, mistake := range []string{`b: "text`, "b: [text", "b"} {
+		_, err := ParseDocument("test.yml", []byte("a: 1\n"+mistake+"\nc: 1\nd: 1\n"))
+		if err == nil || !strings.HasSuffix(err.Error(), "line 2") {
+			t.Errorf("%s: got error %v, want one with line 2", mistake, err)
+		}
+	}
+}
+
 func TestLoadWithoutFile(t *testing.T) {
 	if _, err := Load("testdata/none.yml"); !errors.Is(err, fs.ErrNotExist) {
 		t.Error(err)
@@ -86,6 +96,7 @@ func TestErrorsContainNoSecrets(t *testing.T) {
 		kafka + "    sasl: {mechanism: PLAIN, username: me, password: a,hunter2, more}\n",
 		kafka + "    sasl: {mechanism: PLAIN, username: me, password: [hunter2]}\n",
 		kafka + "    sasl: {mechanism: PLAIN, username: me, password: {hunter2: x}}\n",
+		kafka + "    sasl: {mechanism: PLAIN, username: me, password: {{ hunter2 }}}\n",
 		kafka + "    sasl: {mechanism: PLAIN, username: me, password: hunter2\n",
 		kafka + "    sasl: {mechanism: PLAIN, username: me, password: \"hunter2}\n",
 		kafka + "    sasl: {mechanism: PLAIN, username: me, password: 'hunter2'x}\n",
