@@ -1,7 +1,6 @@
 package page
 
 import (
-	"maps"
 	"net/url"
 	"strconv"
 )
@@ -20,8 +19,7 @@ type portion[T any] struct {
 // newPortion returns rows for the first few entries of a list. With ?NAME=N, it skips N entries and returns a page of
 // rows. The name is also the ID of the list's element.
 func newPortion[E, T any](query url.Values, name string, all []E, few int, newRow func(E) T) portion[T] {
-	address := url.Values{}
-	maps.Copy(address, query)
+	address := query.Clone()
 	address.Del(name)
 	p := portion[T]{Total: len(all)}
 	limit := few

@@ -55,15 +55,15 @@ func parseRegistration(id int32, data []byte) (*cluster.Registration, error) {
 // brackets. Without a protocol map, the listener is named after its protocol.
 func parseEndpoint(text string, protocols map[string]string) (cluster.Endpoint, error) {
 	listener, address, found := strings.Cut(text, "://")
-	colon := strings.LastIndexByte(address, ':')
-	if !found || listener == "" || colon < 0 {
+	host, portText, hasPort := strings.CutLast(address, ":")
+	if !found || listener == "" || !hasPort {
 		return cluster.Endpoint{}, fmt.Errorf("endpoint %.80q is not LISTENER://host:port", text)
 	}
-	port, err := strconv.ParseUint(address[colon+1:], 10, 16)
+	port, err := strconv.ParseUint(portText, 10, 16)
 	if err != nil || port == 0 {
 		return cluster.Endpoint{}, fmt.Errorf("endpoint %.80q has no valid port", text)
 	}
-	host := strings.TrimSuffix(strings.TrimPrefix(address[:colon], "["), "]")
+	host = strings.TrimSuffix(strings.TrimPrefix(host, "["), "]")
 	protocol := listener
 	if len(protocols) > 0 {
 		protocol = protocols[listener]

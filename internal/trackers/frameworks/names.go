@@ -57,12 +57,12 @@ func IsOwnTopic(topic string) bool {
 
 // RetryDelay returns how long Spring Kafka leaves the messages of a retry topic unread, or 0 for other topics.
 func RetryDelay(topic string) time.Duration {
-	i := strings.LastIndex(topic, retryInfix)
-	if i < 0 {
+	_, suffix, found := strings.CutLast(topic, retryInfix)
+	if !found {
 		return 0
 	}
 	// Topics with the same delay end with an index.
-	number, index, hasIndex := strings.Cut(topic[i+len(retryInfix):], "-")
+	number, index, hasIndex := strings.Cut(suffix, "-")
 	if _, err := strconv.ParseUint(index, 10, 16); hasIndex && err != nil {
 		return 0
 	}
