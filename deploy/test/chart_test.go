@@ -9,10 +9,11 @@ import (
 	"testing"
 
 	monitoring "github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring/v1"
-	"helm.sh/helm/v3/pkg/chart"
-	"helm.sh/helm/v3/pkg/chartutil"
-	"helm.sh/helm/v3/pkg/lint"
-	"helm.sh/helm/v3/pkg/lint/support"
+	"helm.sh/helm/v4/pkg/chart/common"
+	chartutil "helm.sh/helm/v4/pkg/chart/common/util"
+	chart "helm.sh/helm/v4/pkg/chart/v2"
+	"helm.sh/helm/v4/pkg/chart/v2/lint"
+	"helm.sh/helm/v4/pkg/chart/v2/lint/support"
 	apps "k8s.io/api/apps/v1"
 	core "k8s.io/api/core/v1"
 	policy "k8s.io/api/policy/v1"
@@ -27,7 +28,7 @@ import (
 func TestChart(t *testing.T) {
 	for _, file := range glob(t, "testdata/values/*.yaml") {
 		t.Run(filepath.Base(file), func(t *testing.T) {
-			for _, m := range lint.All(chartDir, values(t, read(t, file)), "monitoring", true).Messages {
+			for _, m := range lint.RunAll(chartDir, values(t, read(t, file)), "monitoring").Messages {
 				if m.Severity > support.InfoSev {
 					t.Error(m)
 				}
@@ -400,7 +401,7 @@ func TestUpgrade(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, defaults := range []chartutil.Values{nil, reused} {
+			for _, defaults := range []common.Values{nil, reused} {
 				after, err := release{name: "evenkeel", defaults: defaults}.helm(t, set)
 				if err != nil {
 					t.Fatalf("%s: %v", file, err)

@@ -10,11 +10,12 @@ import (
 	"testing"
 
 	monitoring "github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring/v1"
-	"helm.sh/helm/v3/pkg/chart"
-	"helm.sh/helm/v3/pkg/chart/loader"
-	"helm.sh/helm/v3/pkg/chartutil"
-	"helm.sh/helm/v3/pkg/engine"
-	"helm.sh/helm/v3/pkg/releaseutil"
+	"helm.sh/helm/v4/pkg/chart/common"
+	chartutil "helm.sh/helm/v4/pkg/chart/common/util"
+	chart "helm.sh/helm/v4/pkg/chart/v2"
+	"helm.sh/helm/v4/pkg/chart/v2/loader"
+	"helm.sh/helm/v4/pkg/engine"
+	releaseutil "helm.sh/helm/v4/pkg/release/v1/util"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer/json"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -71,26 +72,26 @@ func kustomize(t *testing.T, directory string) []runtime.Object {
 // release is an installation of the chart.
 type release struct {
 	name        string
-	defaults    chartutil.Values // replace values.yaml
-	apiVersions []string         // of the Kubernetes cluster, besides the usual ones
+	defaults    common.Values // replace values.yaml
+	apiVersions []string      // of the Kubernetes cluster, besides the usual ones
 }
 
 // render returns the files of the chart in the namespace monitoring.
-func (r release) render(t *testing.T, v chartutil.Values) (map[string]string, error) {
+func (r release) render(t *testing.T, v common.Values) (map[string]string, error) {
 	t.Helper()
 	c := loadChart(t)
 	if r.defaults != nil {
 		c.Values = r.defaults
 	}
-	options := chartutil.ReleaseOptions{Name: r.name, Namespace: "monitoring", IsInstall: true, Revision: 1}
-	capabilities := *chartutil.DefaultCapabilities
+	options := common.ReleaseOptions{Name: r.name, Namespace: "monitoring", IsInstall: true, Revision: 1}
+	capabilities := *common.DefaultCapabilities
 	capabilities.APIVersions = append(slices.Clone(capabilities.APIVersions), r.apiVersions...)
 	all, err := chartutil.ToRenderValues(c, v, options, &capabilities)
 	if err != nil {
 		return nil, err
 	}
 	// Unlike in Helm, missing values are errors.
-	return engine.Engine{Strict: true}.Render(c, all)
+	return engine.Engine{Strict: true}.RenderWithContext(t.Context(), c, all)
 }
 
 // notes returns what Helm prints after an installation with values in YAML.
@@ -104,7 +105,7 @@ func notes(t *testing.T, text string) string {
 }
 
 // helm returns the resources of the chart.
-func (r release) helm(t *testing.T, v chartutil.Values) ([]runtime.Object, error) {
+func (r release) helm(t *testing.T, v common.Values) ([]runtime.Object, error) {
 	t.Helper()
 	files, err := r.render(t, v)
 	if err != nil {
@@ -139,9 +140,9 @@ func loadChart(t *testing.T) *chart.Chart {
 }
 
 // values parses values in YAML. Without an image, they have one.
-func values(t *testing.T, text string) chartutil.Values {
+func values(t *testing.T, text string) common.Values {
 	t.Helper()
-	v := chartutil.Values{}
+	v := common.Values{}
 	if err := yaml.Unmarshal([]byte(text), &v); err != nil {
 		t.Fatal(err)
 	}
