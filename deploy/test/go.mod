@@ -2,12 +2,12 @@
 // dependency of evenkeel.
 module github.com/evenkeel/evenkeel/deploy/test
 
-go 1.27.0
+go 1.27.4
 
 require (
 	github.com/compose-spec/compose-go/v2 v2.18.0
 	github.com/goreleaser/fileglob v1.4.1
-	github.com/goreleaser/nfpm/v2 v2.45.2
+	github.com/goreleaser/nfpm/v2 v2.49.1
 	github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring v0.96.0
 	go.yaml.in/yaml/v4 v4.0.0
 	helm.sh/helm/v4 v4.3.3
