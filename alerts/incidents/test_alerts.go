@@ -92,6 +92,7 @@ func (t *recordedTest) describe() *Incident {
 		Alerts:     []Alert{t.Alert},
 		Outcome:    t.Alert.Name + " fired as a test",
 	}}
+	in.Headline = in.Whole()
 	if t.Alert.Owner != "" {
 		in.Owners = []string{t.Alert.Owner}
 	}
