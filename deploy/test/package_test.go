@@ -137,6 +137,17 @@ func TestUnit(t *testing.T) {
 	run(t, "systemd-analyze", "security", "--offline=true", "--threshold=20", file)
 }
 
+// TestUnitChecksWithFlags checks that config-check gets the server's flags, on which the configuration may depend.
+func TestUnitChecksWithFlags(t *testing.T) {
+	unit := read(t, "../systemd/evenkeel.service")
+	flags := regexp.MustCompile(`(?m)^ExecStart=/usr/bin/evenkeel (.+)$`).FindStringSubmatch(unit)[1]
+	for _, key := range []string{"ExecStartPre", "ExecReload"} {
+		if want := key + "=/usr/bin/evenkeel config-check " + flags + "\n"; !strings.Contains(unit, want) {
+			t.Errorf("the unit lacks the line %q", want)
+		}
+	}
+}
+
 // TestRelease checks that packages of releases contain the same as those of `make deb`.
 func TestRelease(t *testing.T) {
 	type content struct {
