@@ -143,6 +143,8 @@ type Journal struct {
 	notes []Note
 	// current is the run in progress as it is to be saved, or nil.
 	current *Run
+	// currentFailure is what the run in progress has failed to restore, as of the last poll, or nil.
+	currentFailure *cluster.FailedElection
 	// sighting is what polls have shown so far of the last run, while its outcome is unknown.
 	sighting sighting
 	// regained is when each partition of a recent failure was last led by its preferred leader.
@@ -167,6 +169,7 @@ func (j *Journal) Add(r Run) {
 	j.runs = slices.Insert(j.runs, 0, r)
 	if r.Result != DryRun {
 		j.current = nil
+		j.currentFailure = nil
 	}
 	if len(j.runs) > detailedRuns {
 		old := &j.runs[detailedRuns]
@@ -275,10 +278,33 @@ func (j *Journal) markRepaired(s *cluster.Snapshot) {
 			hasChanged = true
 		}
 	}
+	j.currentFailure = failureSoFar(j.current, s)
 	j.mu.Unlock()
 	if hasChanged {
 		j.flush()
 	}
+}
+
+// failureSoFar returns the failed elections of a run in progress that a snapshot still shows, or nil. The run may be nil.
+func failureSoFar(r *Run, s *cluster.Snapshot) *cluster.FailedElection {
+	if r == nil || r.Counts[NotRestored] == 0 {
+		return nil
+	}
+	metadata, _ := s.Metadata.Get()
+	restored := map[Partition]bool{}
+	for _, o := range r.Partitions {
+		p := metadata.Topic(o.Topic).Partition(o.ID)
+		if p == nil {
+			restored[o.Partition] = true
+			continue
+		}
+		preferred, _ := p.Preferred()
+		restored[o.Partition] = p.Leader == preferred
+	}
+	if failure := r.failure(restored); len(failure.Partitions) > 0 {
+		return failure
+	}
+	return nil
 }
 
 // hasRegained reports whether each failed partition has had its preferred leader since a run. Losing it again is not
@@ -311,6 +337,10 @@ func (j *Journal) hasRegained(r *Run, s *cluster.Snapshot) bool {
 func (j *Journal) LastFailure(now time.Time) *cluster.FailedElection {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+	// Trials can keep a run going long after one of its elections has failed.
+	if j.currentFailure != nil {
+		return j.currentFailure
+	}
 	restored := map[Partition]bool{}
 	for i := range j.runs {
 		run := &j.runs[i]

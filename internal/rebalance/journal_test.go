@@ -122,3 +122,23 @@ func TestFailureEndsWhenLeadersAreBack(t *testing.T) {
 		}
 	}
 }
+
+func TestFailureOfRunInProgress(t *testing.T) {
+	run := Run{
+		Started: t0, Ended: t0, Counts: map[PartitionResult]int{NotRestored: 1},
+		Partitions: []Outcome{{Partition: Partition{Topic: "t00", ID: 2}, Result: NotRestored}},
+	}
+	j := NewJournal(nil, nil)
+	j.saveProgress(run)
+	for i, c := range []struct {
+		leader    int32
+		isProblem bool
+	}{{1, true}, {0, false}} {
+		scene := newScene(3, 4)
+		scene.topics[0].Partitions[2].Leader = c.leader
+		j.markRepaired(scene.snapshot(poll))
+		if got := j.LastFailure(t0.Add(poll)); (got != nil) != c.isProblem {
+			t.Errorf("poll %d: got failure %+v", i, got)
+		}
+	}
+}
