@@ -39,6 +39,8 @@ type alertInvariants struct {
 	differing map[string]time.Duration
 	// hasFired is true for an alert that evenkeel has fired since the last minute in which neither instance fired it.
 	hasFired map[string]bool
+	// degradedAlone is when evenkeel last fired EvenkeelDegraded while its twin did not.
+	degradedAlone time.Time
 	// misjudged contains for how long an alert has fired with the wrong severity.
 	misjudged map[string]time.Duration
 }

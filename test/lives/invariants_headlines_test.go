@@ -204,7 +204,7 @@ func (l *life) checkLinks(in *incidents.Incident) {
 		isOtherSubject := problems.Placeholder(p.Key) != "" && !earlier[p.Key.Subject] && !continuesServer(p, byStart[:i])
 		// Groups that began within minutes of each other may be a crowd.
 		mayBeCrowd := p.Key.Kind == cluster.KindGroup && len(in.Groups.Names) > 2 && p.Start.Sub(in.Start) <= slack
-		if isAfterBreak && isOtherSubject && !mayBeRoll && !mayBeCrowd {
+		if isAfterBreak && isOtherSubject && !mayBeRoll && !mayBeCrowd && !l.truth.lagsSinceOutage(p, in.Start, end) {
 			l.violate("unrelated faults in one incident", "%q began at %s, after the end of the problems of %q at %s in: %s",
 				p.Title, p.Start.Format(time.TimeOnly), slices.Sorted(maps.Keys(earlier)), end.Format(time.TimeOnly), in.Title)
 		}
@@ -214,6 +214,21 @@ func (l *life) checkLinks(in *incidents.Incident) {
 		}
 		end = slices.MaxFunc([]time.Time{end, cmp.Or(p.End, time.Now())}, time.Time.Compare)
 	}
+}
+
+// lagsSinceOutage reports whether a problem is that of a group whose oldest unread message arrived during a fault in a
+// period. Such lag belongs to the outage, even if it only becomes a problem afterwards.
+func (t *truth) lagsSinceOutage(p *incidents.Problem, from, to time.Time) bool {
+	past := t.facts.groups[p.Key.Subject]
+	if p.Key.Kind != cluster.KindGroup || past == nil {
+		return false
+	}
+	minutesAgo := max(int(past.sampled.Sub(p.Start.Truncate(time.Minute))/time.Minute), 0)
+	if minutesAgo >= len(past.ages) {
+		return false
+	}
+	began := p.Start.Add(-past.ages[len(past.ages)-1-minutesAgo])
+	return began.After(from) && began.Before(to) && t.problems.disturbed.overlaps(began, began)
 }
 
 // continuesServer reports whether a problem is that of a server which a problem of the whole cluster has named in the 30
