@@ -20,9 +20,8 @@ func TestBootstrapServersOnly(t *testing.T) {
 	testBootstrapServersOnly(t, "0.9.0.1")
 }
 
-// testBootstrapServersOnly monitors a cluster with ZooKeeper through its brokers only. evenkeel
-// must export what the release's metadata provides, and its version detection must not affect
-// other clients.
+// testBootstrapServersOnly monitors a cluster through its brokers only, without finding its ZooKeeper. evenkeel must
+// export what the release's metadata provides, and its version detection must not affect other clients.
 func testBootstrapServersOnly(t *testing.T, kafka string) {
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: kafka, OneJVM: true})
@@ -35,7 +34,8 @@ func testBootstrapServersOnly(t *testing.T, kafka string) {
 	for _, address := range c.Bootstrap() {
 		others = append(others, loop(work, address, metadataAnswered), loop(work, address, metadataAnswered))
 	}
-	p := start(t, "--kafka.brokers="+c.Bootstrap()[0]+","+c.Bootstrap()[1], "--poll.interval=900ms", "--poll.timeout=5s")
+	p := start(t, "--kafka.brokers="+c.Bootstrap()[0]+","+c.Bootstrap()[1], "--poll.interval=900ms", "--poll.timeout=5s",
+		"--kafka.hide-zookeeper-note")
 	all := []string{
 		"kafka_cluster_reachable 1",
 		"kafka_brokers 2",
