@@ -17,6 +17,8 @@ type History struct {
 	ModeChanges       map[string]int // by configured ZooKeeper server
 	Faults            map[FaultKey]int
 	Losses            []Loss // found by the last poll
+	// Takeovers contains when a poll last found each broker to be the new leader of a partition.
+	Takeovers map[int32]time.Time
 	// SuspectedCopies is like LastCopies, for the truncations that the next poll has to confirm.
 	SuspectedCopies LastCopies
 	// Stalls counts for each follower the episodes in which it has held back the high watermarks of a leader.

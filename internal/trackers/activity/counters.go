@@ -73,6 +73,7 @@ func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) {
 	c.observeImbalance(next)
 	c.observeRates(next)
 	h.Elections = c.before.Elections + changes.Elections
+	h.Takeovers = followTakeovers(c.before.Takeovers, next, changes)
 	c.observeLosses(next, changes.Losses)
 	observeResponses(&c.before, next, c.SlowResponse)
 	h.Terms = followTerms(c.before.Terms, next)
@@ -82,6 +83,20 @@ func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) {
 	h.Znodes = followZnodes(c.before.Znodes, next)
 	h.Digests = followDigests(c.before.Digests, next)
 	c.before = *h
+}
+
+// followTakeovers returns when each broker of a snapshot last took over a partition.
+func followTakeovers(before map[int32]time.Time, next *cluster.Snapshot, changes Changes) map[int32]time.Time {
+	all := map[int32]time.Time{}
+	for i := range next.Brokers {
+		id := next.Brokers[i].ID
+		if changes.NewLeaders[id] > 0 {
+			all[id] = next.Finished
+		} else if at, isKnown := before[id]; isKnown {
+			all[id] = at
+		}
+	}
+	return all
 }
 
 func (c *Counters) observePoll(next *cluster.Snapshot) {
