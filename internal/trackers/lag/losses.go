@@ -119,6 +119,10 @@ func (g *group) countLost(t *topic, p *partition) int64 {
 	}
 	committed := p.history.lastCommit
 	start := d.start
+	// What is in the log now was not deleted. A topic without an ID may have been recreated unnoticed.
+	if p.Start.Before(start) {
+		start = p.Start
+	}
 	// Since the previous poll, a lagging or slow group may have continued at the start of the log. After a gap in the
 	// observations, it may as well have read everything.
 	isRecent := g.observations > 1 && p.history.commits[g.previousSlot()] >= 0

@@ -201,6 +201,20 @@ func TestLostMessages(t *testing.T) {
 	clustertest.Equal(t, "without members", lost(60, 70), 30)
 }
 
+// Without IDs, a topic that was recreated between two polls looks like the same one.
+func TestNoLossInUnnoticedNewTopic(t *testing.T) {
+	f := newTrackerTest(t)
+	f.commits[0] = 40
+	f.topic.Partitions[0].Start = cluster.OffsetAt(20)
+	f.poll()
+	f.topic.Partitions[0].Start = cluster.OffsetAt(30)
+	f.poll()
+	f.commits[0] = 0
+	f.topic.Partitions[0].Start = cluster.OffsetAt(0)
+	f.end(0, 0)
+	clustertest.Equal(t, "lost", f.poll().Lost["t"], 0)
+}
+
 // TestPurgedMessages deletes messages after the group has consumed them, before evenkeel reads the start of
 // the log.
 func TestPurgedMessages(t *testing.T) {
