@@ -80,6 +80,11 @@ func (c *Cluster) logEnd(b *Broker, p *Partition) cluster.Offset {
 	if end, isCut := p.cutAt[b.ID]; isCut {
 		return cluster.OffsetAt(end)
 	}
+	// A new replica that had reached the end of the log would be in the ISR.
+	isCopying := slices.Contains(p.Adding, b.ID) && !slices.Contains(p.ISR, b.ID)
+	if isCopying && !p.IsHeldBack(b) && p.copiedShare() < 1 {
+		return cluster.OffsetAt(p.Start + int64(float64(p.End-p.Start)*p.copiedShare()))
+	}
 	return cluster.OffsetAt(p.End + p.unreplicated)
 }
 

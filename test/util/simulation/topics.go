@@ -130,8 +130,12 @@ func (p *Partition) Bytes(b *Broker) int64 {
 	if p.IsHeldBack(b) {
 		return 0
 	}
-	copied := float64(time.Since(p.moved)) / float64(cmp.Or(p.Topic.CopyTime, copyTime))
-	return int64(float64(p.Size()) * min(copied, 1))
+	return int64(float64(p.Size()) * p.copiedShare())
+}
+
+// copiedShare returns how much of the log a new replica has copied, unless it is held back.
+func (p *Partition) copiedShare() float64 {
+	return min(float64(time.Since(p.moved))/float64(cmp.Or(p.Topic.CopyTime, copyTime)), 1)
 }
 
 // Partitions returns all partitions, sorted by topic and ID.
