@@ -124,7 +124,8 @@ func (l *life) mayBeNamed(b *broker, alert string) bool {
 		return time.Since(l.truth.faulty[b]) < 30*time.Minute+slack
 	case "KafkaUnderReplicated", underMinISR, offline, brokerSlow, "KafkaBrokerDown", "KafkaBrokerUnreachable", "KafkaManyBrokersDown":
 		if l.truth.mayRecur(alert) || l.truth.overrides(alert, delayField) {
-			return time.Since(l.truth.faulty[b]) < settingsAge+2*l.truth.longestDelay(alert)
+			unseen := max(l.truth.recurrence.unseen[alert], l.truth.recurrence.unseen[about(alert, b.ID)])
+			return time.Since(l.truth.faulty[b]) < settingsAge+2*l.truth.longestDelay(alert)+unseen
 		}
 		return time.Since(l.truth.faulty[b]) < settingsAge
 	default:
