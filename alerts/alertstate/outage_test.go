@@ -188,10 +188,10 @@ func TestOnlyServersAndTopicsAreNamed(t *testing.T) {
 		found Observation
 		want  string
 	}{
-		"a topic":                         {Observation{Culprit: Culprit{Name: "topic orders"}}, "topic orders"},
-		"a server named like its problem": {Observation{Culprit: Culprit{Name: key.String(), Node: "1"}}, key.String()},
-		"the problem itself":              {Observation{Culprit: Culprit{Name: key.String()}}, ""},
-		"an indirect culprit":             {Observation{Culprit: Culprit{Name: "broker 1", Node: "1"}, IsIndirect: true}, ""},
+		"a topic":                         {Observation{Name: "topic orders"}, "topic orders"},
+		"a server named like its problem": {Observation{Name: key.String(), Node: "1"}, key.String()},
+		"the problem itself":              {Observation{Name: key.String()}, ""},
+		"an indirect culprit":             {Observation{Name: "broker 1", Node: "1", IsIndirect: true}, ""},
 	} {
 		d := detect(alert.Defaults(), 0, []string{"a:offline=1"})
 		d.Observe = func(*Finding, cluster.AlertState) []Observation { return []Observation{c.found} }
@@ -206,7 +206,7 @@ func TestOutageKeepsItsIdentity(t *testing.T) {
 	for minute, words := range []string{"a:rejecting=1", "a:offline=2", "a:offline=2", "a:rejecting=2", "a:rejecting=2 b:offline=3"} {
 		d := detect(alert.Defaults(), time.Duration(minute)*time.Minute, strings.Fields(words))
 		tracker = restart(t, tracker.Save(tracker.Update(d).Current, d.Snapshot.Finished), d.Snapshot.Finished)
-		newest := tracker.failures.all[failureKey{Alert: d.Found[len(d.Found)-1].Alert, Culprit: Culprit{Node: words[len(words)-1:]}}]
+		newest := tracker.failures.all[failureKey{Alert: d.Found[len(d.Found)-1].Alert, Node: words[len(words)-1:]}]
 		starts = append(starts, newest.Outage.Start.Sub(clustertest.T0))
 	}
 	clustertest.Equal(t, "starts", fmt.Sprint(starts), "[0s 0s 0s 0s 4m0s]")

@@ -236,7 +236,7 @@ func TestIncidentThatEndsBeforeItsStartIsKept(t *testing.T) {
 func addBulky(a *archive, at time.Duration, alerts ...Alert) string {
 	start := clustertest.T0.Add(at)
 	id := start.Format("20060102-150405")
-	a.add(&Incident{Summary: Summary{ID: id, Start: start, End: start, Title: strings.Repeat("x", 30_000), Alerts: alerts}})
+	a.add(&Incident{ID: id, Start: start, End: start, Title: strings.Repeat("x", 30_000), Alerts: alerts})
 	return id
 }
 
@@ -259,7 +259,7 @@ func TestLastDaysAreDroppedLast(t *testing.T) {
 }
 
 func TestShortenedIncidentCountsItsProblems(t *testing.T) {
-	large := &Incident{Summary: Summary{ID: "large"}, MoreProblems: 7}
+	large := &Incident{ID: "large", MoreProblems: 7}
 	for i := range 100 {
 		large.Problems = append(large.Problems, &Problem{Title: fmt.Sprint(i), Reason: strings.Repeat("x", 400)})
 	}

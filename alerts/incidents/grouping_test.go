@@ -254,7 +254,7 @@ func TestReassignmentsShareAnIncidentOnlyWithATopic(t *testing.T) {
 		p.Decision.Rule = cluster.RuleInformation
 		snapshot := s.snapshot([]cluster.Problem{p})
 		for _, topic := range topics {
-			snapshot.Reassignments = append(snapshot.Reassignments, cluster.Reassignment{PartitionName: cluster.PartitionName{Topic: topic}})
+			snapshot.Reassignments = append(snapshot.Reassignments, cluster.Reassignment{Topic: topic})
 		}
 		s.Observe(snapshot, true)
 		s.at += 2 * time.Minute

@@ -10,11 +10,11 @@ import (
 
 func TestPlannedWorkEndsWithProblemsOfOwner(t *testing.T) {
 	end := clustertest.T0.Add(time.Minute)
-	in := &Incident{Summary: Summary{Scope: ScopeCluster, Title: "Restart of broker 1", Start: clustertest.T0}}
+	in := &Incident{Scope: ScopeCluster, Title: "Restart of broker 1", Start: clustertest.T0}
 	in.Headline = in.Whole()
 	in.Problems = []*Problem{
-		{Headline: Headline{Key: cluster.BrokerKey(1), Start: in.Start, End: end}},
-		{Headline: Headline{Key: cluster.GroupKey("g"), Start: in.Start}, Owner: "slow"},
+		{Key: cluster.BrokerKey(1), Start: in.Start, End: end},
+		{Key: cluster.GroupKey("g"), Start: in.Start, Owner: "slow"},
 	}
 	for owner, want := range map[string]time.Time{"slow": {}, "other": end} {
 		got := (&Filter{Owner: owner}).narrow(in)
@@ -29,7 +29,7 @@ func (o oneOwner) OwnerOf(cluster.ProblemSubject, string) string { return string
 
 // 0.10.0 has not recorded the owners of problems.
 func TestProblemWithoutRecordedOwner(t *testing.T) {
-	in := &Incident{Summary: Summary{Scope: ScopeGroups}, Problems: []*Problem{{Headline: Headline{Key: cluster.GroupKey("g")}}}}
+	in := &Incident{Scope: ScopeGroups, Problems: []*Problem{{Key: cluster.GroupKey("g")}}}
 	for owner, want := range map[string]int{"a": 1, "b": 0} {
 		got := (&Filter{Owner: owner, Ownership: oneOwner("a")}).narrow(in)
 		clustertest.Equal(t, "problems of "+owner, len(got.Problems), want)

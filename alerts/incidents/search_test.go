@@ -8,18 +8,16 @@ import (
 func TestSearchMatchesWholeWords(t *testing.T) {
 	start := time.Date(2027, 1, 7, 2, 3, 7, 0, time.UTC)
 	in := &Incident{
-		Summary: Summary{
-			ID:       "20270107-020307",
-			Title:    "Broker 2 (10.0.0.8:9092) is down",
-			Severity: "critical",
-			Start:    start.In(time.FixedZone("CET", 3600)),
-			Brokers:  []int32{2, 15},
-			Groups:   Names{Names: []string{"Zählung", "billing-eu"}},
-			Owners:   []string{"payments"},
-			Peaks:    Peaks{UnderMinISRPartitions: 7, LagMessages: 4321},
-			Alerts:   []Alert{{Name: "KafkaUnderMinISR"}},
-		},
-		Problems: []*Problem{{Reason: "it refuses connections", Effects: []string{"offline: orders-31"}, Headline: Headline{Start: start.Add(time.Hour)}}},
+		ID:       "20270107-020307",
+		Title:    "Broker 2 (10.0.0.8:9092) is down",
+		Severity: "critical",
+		Start:    start.In(time.FixedZone("CET", 3600)),
+		Brokers:  []int32{2, 15},
+		Groups:   Names{Names: []string{"Zählung", "billing-eu"}},
+		Owners:   []string{"payments"},
+		Peaks:    Peaks{UnderMinISRPartitions: 7, LagMessages: 4321},
+		Alerts:   []Alert{{Name: "KafkaUnderMinISR"}},
+		Problems: []*Problem{{Reason: "it refuses connections", Effects: []string{"offline: orders-31"}, Start: start.Add(time.Hour)}},
 		Timeline: []Entry{{Text: "Broker 7 has joined"}},
 	}
 	found := []string{

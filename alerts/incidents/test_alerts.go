@@ -81,7 +81,7 @@ func (p *pass) updateTest(t *recordedTest) {
 }
 
 func (t *recordedTest) describe() *Incident {
-	in := &Incident{Summary: Summary{
+	in := &Incident{
 		ID:         t.Incident,
 		Title:      t.Test.Title(),
 		Severity:   cluster.SeverityInfo.String(),
@@ -91,13 +91,13 @@ func (t *recordedTest) describe() *Incident {
 		Scope:      scopeTest,
 		Alerts:     []Alert{t.Alert},
 		Outcome:    t.Alert.Name + " fired as a test",
-	}}
+	}
 	in.Headline = in.Whole()
 	if t.Alert.Owner != "" {
 		in.Owners = []string{t.Alert.Owner}
 	}
 	in.Problems = []*Problem{{
-		Headline: Headline{Key: cluster.ProblemKey{Kind: "test", Subject: t.Test.ID}, Start: in.Start, End: in.End, EndedAfter: in.EndedAfter},
+		Key: cluster.ProblemKey{Kind: "test", Subject: t.Test.ID}, Start: in.Start, End: in.End, EndedAfter: in.EndedAfter,
 		Severity: in.Severity,
 		Title:    in.Title,
 		Rule:     ruleTest,

@@ -10,7 +10,7 @@ import (
 
 func TestSummaryTakesOneReplicaPerShard(t *testing.T) {
 	answer := func(instance, shard string, report totals.Report) *HistoryAnswer {
-		return NewSummaryAnswer(&api.Totals{Origin: api.Origin{Cluster: "prod", Instance: instance, Shard: shard}, Report: report})
+		return NewSummaryAnswer(&api.Totals{Cluster: "prod", Instance: instance, Shard: shard, Report: report})
 	}
 	var got []string
 	for _, sum := range chooseSummaries([]*HistoryAnswer{

@@ -33,10 +33,10 @@ func (c *Client) EligibleLeaders(ctx context.Context, n Node, topics []string) (
 		for _, topic := range response.Topics {
 			for _, p := range topic.Partitions {
 				all = append(all, EligibleLeaders{
-					PartitionName: cluster.PartitionName{Topic: text(topic.Topic), Partition: p.Partition},
-					LeaderEpoch:   p.LeaderEpoch,
-					Replicas:      p.EligibleLeaderReplicas,
-					LastKnown:     p.LastKnownELR,
+					Topic: text(topic.Topic), Partition: p.Partition,
+					LeaderEpoch: p.LeaderEpoch,
+					Replicas:    p.EligibleLeaderReplicas,
+					LastKnown:   p.LastKnownELR,
 				})
 			}
 		}

@@ -5,8 +5,6 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 // A large response has several pages.
@@ -34,8 +32,8 @@ func TestEligibleLeaders(t *testing.T) {
 	})
 	got, err := newTestClient(t).EligibleLeaders(testContext(t), f.node(5), []string{orders, deleted})
 	want := []EligibleLeaders{
-		{PartitionName: cluster.PartitionName{Topic: orders, Partition: 0}, LeaderEpoch: 7, Replicas: []int32{1, 2}, LastKnown: []int32{4}},
-		{PartitionName: cluster.PartitionName{Topic: orders, Partition: 1}, LeaderEpoch: 7, Replicas: []int32{1, 2}, LastKnown: []int32{4}},
+		{Topic: orders, Partition: 0, LeaderEpoch: 7, Replicas: []int32{1, 2}, LastKnown: []int32{4}},
+		{Topic: orders, Partition: 1, LeaderEpoch: 7, Replicas: []int32{1, 2}, LastKnown: []int32{4}},
 	}
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("EligibleLeaders = %+v, %v; want %+v", got, err, want)

@@ -13,7 +13,7 @@ type batchRequest struct{ kmsg.OffsetFetchRequest }
 
 // ResponseKind returns an empty response.
 func (r *batchRequest) ResponseKind() kmsg.Response {
-	return &batchResponse{OffsetFetchResponse: kmsg.OffsetFetchResponse{Version: r.Version}}
+	return &batchResponse{Version: r.Version}
 }
 
 type batchResponse struct {

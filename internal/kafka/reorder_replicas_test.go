@@ -13,7 +13,7 @@ import (
 
 const keyAlterReassignments = 45
 
-var testOrders = []cluster.Move{{PartitionName: cluster.PartitionName{Topic: "orders", Partition: 7}, Replicas: []int32{2, 1}}}
+var testOrders = []cluster.Move{{Topic: "orders", Partition: 7, Replicas: []int32{2, 1}}}
 
 func newReorderBroker(t *testing.T, version int16, moving []kmsg.ListPartitionReassignmentsResponseTopic, code int16) *fakeBroker {
 	f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
@@ -76,7 +76,7 @@ func TestReorderReplicasFails(t *testing.T) {
 func TestReorderAfterFinishedReassignment(t *testing.T) {
 	for _, order := range []cluster.Move{
 		{PartitionName: testOrders[0].PartitionName, Replicas: []int32{3, 1}},
-		{PartitionName: cluster.PartitionName{Topic: "deleted"}, Replicas: []int32{2, 1}},
+		{Topic: "deleted", Replicas: []int32{2, 1}},
 	} {
 		f := newReorderBroker(t, 1, nil, 0)
 		f.allowReordering = false

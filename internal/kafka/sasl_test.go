@@ -113,7 +113,7 @@ func TestCredentialsErrorUnwrap(t *testing.T) {
 func TestPlainWithHandshakeV0(t *testing.T) {
 	broker := newFakeSASLBroker(t, "PLAIN", func() saslSession { return plainSession{"evenkeel", "hunter2"} })
 	login := newLogin(t, config.SASL{Mechanism: config.Plain, Username: "evenkeel", Password: "hunter2"})
-	cfg := &dialConfig{Options: Options{Dial: new(net.Dialer).DialContext, Login: login, Observe: func(string, error) {}}, brokerKey: brokerKey{addr: broker.addr}}
+	cfg := &dialConfig{Dial: new(net.Dialer).DialContext, Login: login, Observe: func(string, error) {}, addr: broker.addr}
 	conn, err := dialConn(testContext(t), cfg, sarama.SASLHandshakeV0)
 	if err != nil || broker.loginCount() != 1 {
 		t.Fatalf("error %v, %d logins", err, broker.loginCount())

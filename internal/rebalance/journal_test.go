@@ -12,7 +12,7 @@ func TestLastFailure(t *testing.T) {
 	run := func(age time.Duration, result Result, partitions ...PartitionResult) Run {
 		r := Run{Ended: now.Add(-age), Result: result, Counts: map[PartitionResult]int{}}
 		for id, result := range partitions {
-			o := Outcome{Partition: Partition{Topic: "t", ID: int32(id)}, Result: result}
+			o := Outcome{Topic: "t", ID: int32(id), Result: result}
 			if result == NotRestored {
 				o.Error = "timeout"
 			}
@@ -107,7 +107,7 @@ func TestJournalIsBounded(t *testing.T) {
 func TestFailureEndsWhenLeadersAreBack(t *testing.T) {
 	saved := []Run{{
 		Ended: t0, Result: Failed, Counts: map[PartitionResult]int{NotRestored: 1},
-		Partitions: []Outcome{{Partition: Partition{Topic: "t00", ID: 2}, Result: NotRestored}},
+		Partitions: []Outcome{{Topic: "t00", ID: 2, Result: NotRestored}},
 	}}
 	for i, c := range []struct {
 		leader    int32
@@ -126,7 +126,7 @@ func TestFailureEndsWhenLeadersAreBack(t *testing.T) {
 func TestFailureOfRunInProgress(t *testing.T) {
 	run := Run{
 		Started: t0, Ended: t0, Counts: map[PartitionResult]int{NotRestored: 1},
-		Partitions: []Outcome{{Partition: Partition{Topic: "t00", ID: 2}, Result: NotRestored}},
+		Partitions: []Outcome{{Topic: "t00", ID: 2, Result: NotRestored}},
 	}
 	j := NewJournal(nil, nil)
 	j.saveProgress(run)

@@ -117,7 +117,7 @@ func without(changes, others []Change) []Change {
 func (w *run) requestOrder(ctx context.Context, s *cluster.Snapshot, changes []Change, fence Fence) (time.Duration, error) {
 	var orders []cluster.Move
 	for _, c := range changes {
-		orders = append(orders, cluster.Move{PartitionName: cluster.PartitionName{Topic: c.Topic, Partition: c.ID}, Replicas: c.Reordered()})
+		orders = append(orders, cluster.Move{Topic: c.Topic, Partition: c.ID, Replicas: c.Reordered()})
 	}
 	var sent time.Time
 	confirm := func(ctx context.Context) error {

@@ -375,9 +375,9 @@ func (c *Cluster) Allow(
 	name string,
 	operations ...sarama.AclOperation,
 ) error {
-	acls := &sarama.ResourceAcls{Resource: sarama.Resource{
+	acls := &sarama.ResourceAcls{
 		ResourceType: resource, ResourceName: name, ResourcePatternType: sarama.AclPatternLiteral,
-	}}
+	}
 	for _, operation := range operations {
 		acls.Acls = append(acls.Acls, &sarama.Acl{
 			Principal: "User:" + user, Host: "*", Operation: operation, PermissionType: sarama.AclPermissionAllow,
@@ -407,7 +407,7 @@ func (c *Cluster) knowsACLs(s *Server, want *sarama.ResourceAcls) error {
 	}
 	defer b.Close()
 	for _, acl := range want.Acls {
-		request := &sarama.DescribeAclsRequest{AclFilter: sarama.AclFilter{
+		request := &sarama.DescribeAclsRequest{
 			ResourceType:              want.ResourceType,
 			ResourceName:              &want.ResourceName,
 			ResourcePatternTypeFilter: want.ResourcePatternType,
@@ -415,7 +415,7 @@ func (c *Cluster) knowsACLs(s *Server, want *sarama.ResourceAcls) error {
 			Host:                      &acl.Host,
 			Operation:                 acl.Operation,
 			PermissionType:            acl.PermissionType,
-		}}
+		}
 		if c.release.protocol.IsAtLeast(sarama.V2_0_0_0) {
 			request.Version = 1
 		}

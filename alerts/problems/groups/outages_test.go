@@ -31,9 +31,10 @@ func outageSnapshot(at time.Duration, rejecting string, change func(*cluster.Gro
 		Members: 1,
 		Verdict: cluster.GroupVerdict{Status: cluster.StatusStalled},
 		Topics:  []cluster.GroupOffsets{{Topic: "t", Commits: []cluster.Commit{{}}}},
+
+		MembersSeen: s.Finished,
+		LateSince:   s.Finished,
 	}
-	g.MembersSeen = s.Finished
-	g.LateSince = s.Finished
 	if change != nil {
 		change(&g)
 	}

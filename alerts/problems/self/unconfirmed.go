@@ -17,13 +17,13 @@ func checkUnconfirmed(d *detect.Detector) {
 	if !cluster.CannotConfirm(s) {
 		return
 	}
-	p := detect.Finding{Problem: cluster.Problem{
+	p := detect.Finding{
 		Severity: cluster.SeverityInfo, Visibility: true,
 		Text:    "evenkeel would not notice if this cluster lost its controller",
 		Reason:  "these brokers cannot confirm that a controller is active",
 		Effects: []cluster.Effect{cannotAct},
 		Advice:  advice.Do("set ZooKeeper servers", "If the cluster uses ZooKeeper, set zookeeper.servers in evenkeel's configuration."),
-	}}
+	}
 	denial := cluster.ControllerDenial(s)
 	if denial != nil {
 		describe := advice.ACL{Operation: "Describe", Resource: advice.Cluster}
@@ -72,7 +72,7 @@ func checkUnmonitoredZooKeeper(d *detect.Detector) {
 		return
 	}
 	c := s.ZooKeeperCheck
-	p := detect.Finding{Problem: cluster.Problem{
+	p := detect.Finding{
 		Severity: cluster.SeverityInfo, Visibility: true,
 		Text:    "ZooKeeper is not monitored",
 		Reason:  "this cluster uses ZooKeeper, and zookeeper.servers is not set",
@@ -82,7 +82,7 @@ func checkUnmonitoredZooKeeper(d *detect.Detector) {
 				"or set zookeeper.servers in its configuration."),
 			hideNote,
 		),
-	}}
+	}
 	if c.Connect != "" {
 		p.Reason = "no server in the brokers' zookeeper.connect has shown evenkeel the ID of this cluster"
 		p.Advice = advice.Join(

@@ -62,7 +62,7 @@ func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster
 	case !hasNewID && d.showsOldCopy(s):
 		// The topics of an old copy are not back, and the cluster is not working.
 	case d.Lost != nil && isRestored(d.Lost, s):
-		*d = LossDetector{Fingerprint: Fingerprint{Addresses: d.Addresses}}
+		*d = LossDetector{Addresses: d.Addresses}
 	case hasNewID || d.hasLostTopics(s):
 		d.addLoss(s)
 	case hasLostLog(s, d.Committed):

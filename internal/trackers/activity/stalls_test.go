@@ -65,7 +65,7 @@ func TestMoveEndsWithoutList(t *testing.T) {
 		s := clustertest.NewSnapshot(0, clustertest.Partitions(c.partition), clustertest.Brokers("up up up")...)
 		metadata, _ := s.Metadata.Get()
 		metadata.ReassignmentsUnknown = true
-		before := []cluster.Reassignment{{PartitionName: cluster.PartitionName{Topic: metadata.Topics[0].Name}, Replicas: all}}
+		before := []cluster.Reassignment{{Topic: metadata.Topics[0].Name, Replicas: all}}
 		noZnode := cluster.NewResult(cluster.Reassignments{})
 		clustertest.Equal(t, name, len(FollowReassignments(s, nil, noZnode, before)) == 1, c.isKept)
 
@@ -139,7 +139,7 @@ func TestLaggingReplicaThatStays(t *testing.T) {
 }
 
 func withSize(bytes int64) []cluster.LogDir {
-	return []cluster.LogDir{{Replicas: []cluster.ReplicaSize{{PartitionName: cluster.PartitionName{Topic: "t"}, Bytes: bytes}}}}
+	return []cluster.LogDir{{Replicas: []cluster.ReplicaSize{{Topic: "t", Bytes: bytes}}}}
 }
 
 // TestLastingTransactions has a scan for each letter. A digit is the last stable offset of an open transaction, ? a

@@ -70,7 +70,7 @@ func (p *poll) newMemory(g *cluster.Group) *GroupMemory {
 	if g.InZooKeeper {
 		isNew = p.hadOldGroups
 	}
-	m := &GroupMemory{Format: memoryFormat, Known: p.now, usage: usage{Established: !isNew}}
+	m := &GroupMemory{Format: memoryFormat, Known: p.now, Established: !isNew}
 	if p.now.Sub(p.previous) <= handoverTime {
 		m.ActiveSince = p.now
 		m.IsBrief = isNew

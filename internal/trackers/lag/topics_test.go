@@ -11,7 +11,7 @@ import (
 
 func TestForgetDeletedTopic(t *testing.T) {
 	for _, isOmitted := range []bool{false, true} {
-		m := &GroupMemory{consumption: consumption{Consumed: []string{"orders"}}}
+		m := &GroupMemory{Consumed: []string{"orders"}}
 		g := &group{
 			poll:    &poll{Tracker: NewTracker(interval), metadata: &cluster.TopicMetadata{}},
 			Group:   &cluster.Group{OmitsDeletedTopics: isOmitted},

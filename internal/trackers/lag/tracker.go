@@ -42,7 +42,7 @@ type Tracker struct {
 // NewTracker returns a Tracker for snapshots with the given poll interval. Snapshots may also arrive more often.
 func NewTracker(interval time.Duration) *Tracker {
 	return &Tracker{
-		slots:         slots{interval: interval},
+		interval:      interval,
 		logs:          logs{topics: map[string]*topicLog{}, maxParked: maxSavedMarks / maxMarks},
 		histories:     map[string]*history{},
 		memories:      map[string]*GroupMemory{},
