@@ -49,8 +49,8 @@ func commandsOfRunbook(t *testing.T, alert string) []string {
 	if !ok {
 		t.Fatalf("%s has no runbook", alert)
 	}
-	document := parser.New(parser.WithExtensions(extension.TableParser)).Parse(text)
-	renderer := markdownhtml.New(markdownhtml.WithExtensions(extension.TableHTMLRenderer))
+	document := parser.New(parser.WithExtensions(extension.NewTableParser())).Parse(text)
+	renderer := markdownhtml.New(markdownhtml.WithExtensions(extension.NewTableHTMLRenderer()))
 	var page strings.Builder
 	must(t, renderer.Render(&page, text, document))
 	return commandsInHTML(page.String())
