@@ -38,9 +38,11 @@ func (e *Exporter) serveCheck(w http.ResponseWriter, r *http.Request) {
 func (e *Exporter) serveSelection(w http.ResponseWriter, r *http.Request) {
 	arrival := time.Now()
 	query := r.URL.Query()
-	q := commands.SelectionQuestion{WithProgress: query.Has("progress"),
-		Owner:  query.Get("owner"),
-		Groups: query["group"]}
+	q := commands.SelectionQuestion{
+		WithProgress: query.Has("progress"),
+		Owner:        query.Get("owner"),
+		Groups:       query["group"],
+	}
 	if q.IsEmpty() {
 		http.Error(w, "the parameter owner or group is required", http.StatusBadRequest)
 		return

@@ -55,8 +55,13 @@ func monitorForTests(t *testing.T, shard config.Shard, alerts string) *Exporter 
 // fireTest returns the output of the command, followed by its error. The subject is a label and its value.
 func fireTest(t *testing.T, cfg *config.Config, wait time.Duration, name string, subject ...string) string {
 	var out strings.Builder
-	o := commands.AlertTestOptions{By: "{{ ann }}", Wait: wait, Out: &out, Logger: quiet,
-		AlertTest: api.AlertTest{Alert: name, For: time.Minute}}
+	o := commands.AlertTestOptions{
+		By:        "{{ ann }}",
+		Wait:      wait,
+		Out:       &out,
+		Logger:    quiet,
+		AlertTest: api.AlertTest{Alert: name, For: time.Minute},
+	}
 	if len(subject) > 0 {
 		o.Subjects = map[string]string{subject[0]: subject[1]}
 	}

@@ -97,12 +97,15 @@ func (t *recordedTest) describe() *Incident {
 		in.Owners = []string{t.Alert.Owner}
 	}
 	in.Problems = []*Problem{{
-		Key: cluster.ProblemKey{Kind: "test", Subject: t.Test.ID}, Start: in.Start, End: in.End, EndedAfter: in.EndedAfter,
-		Severity: in.Severity,
-		Title:    in.Title,
-		Rule:     ruleTest,
-		Alert:    t.Alert.Name,
-		Decision: in.Outcome,
+		Key:        cluster.ProblemKey{Kind: "test", Subject: t.Test.ID},
+		Start:      in.Start,
+		End:        in.End,
+		EndedAfter: in.EndedAfter,
+		Severity:   in.Severity,
+		Title:      in.Title,
+		Rule:       ruleTest,
+		Alert:      t.Alert.Name,
+		Decision:   in.Outcome,
 	}}
 	in.Timeline = []Entry{t.Alert.firedEntry()}
 	if !t.Ended.IsZero() {

@@ -45,8 +45,10 @@ func TestWaitIgnoresEarlierPolls(t *testing.T) {
 		d := newDeployment(time.Hour, true)
 		var a *SelectionAnswer
 		for _, since := range []time.Duration{offset, offset + maxSteadyTime} {
-			g := selectedGroup{Progress: &groupProgress{},
-				Members: new(1)}
+			g := selectedGroup{
+				Progress: &groupProgress{},
+				Members:  new(1),
+			}
 			a = &SelectionAnswer{Groups: []selectedGroup{g}, polled: d.began.Add(since)}
 			d.judge(a)
 		}

@@ -33,7 +33,8 @@ func (c *Client) EligibleLeaders(ctx context.Context, n Node, topics []string) (
 		for _, topic := range response.Topics {
 			for _, p := range topic.Partitions {
 				all = append(all, EligibleLeaders{
-					Topic: text(topic.Topic), Partition: p.Partition,
+					Topic:       text(topic.Topic),
+					Partition:   p.Partition,
 					LeaderEpoch: p.LeaderEpoch,
 					Replicas:    p.EligibleLeaderReplicas,
 					LastKnown:   p.LastKnownELR,

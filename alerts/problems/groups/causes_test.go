@@ -74,8 +74,10 @@ func TestGroupStuckSince(t *testing.T) {
 		"it was idle before":   {time.Hour, time.Minute, time.Minute},
 		"it was behind before": {time.Minute, time.Hour, time.Minute},
 	} {
-		g := cluster.Group{LagTime: cluster.AgeOf(c.lagTime),
-			CommitsChanged: clustertest.T0.Add(-c.commitsChanged)}
+		g := cluster.Group{
+			LagTime:        cluster.AgeOf(c.lagTime),
+			CommitsChanged: clustertest.T0.Add(-c.commitsChanged),
+		}
 		clustertest.Equal(t, name, clustertest.T0.Sub(stuckSince(&g, clustertest.T0)), c.want)
 	}
 	clustertest.Equal(t, "no commit was observed", stuckSince(&cluster.Group{LagTime: cluster.AgeOf(0)}, clustertest.T0).IsZero(), true)

@@ -86,13 +86,15 @@ func (all Watermarks) check(metadata *cluster.TopicMetadata, ends map[cluster.Pa
 			continue
 		}
 		w := marks[name.Partition]
-		checks[name] = truncation{epoch: w.epoch(),
+		checks[name] = truncation{
+			epoch:     w.epoch(),
 			Topic:     name.Topic,
 			Partition: name.Partition,
 			OldLeader: w.leader(),
 			NewLeader: metadata.Topic(name.Topic).Partition(name.Partition).Leader,
 			Before:    w.end(),
-			After:     end}
+			After:     end,
+		}
 	}
 	return checks
 }

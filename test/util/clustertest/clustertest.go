@@ -156,8 +156,11 @@ func OnePartition(at time.Duration, states string) *cluster.Snapshot {
 
 // LateGroup returns a stopped group that has been lagging since T0.
 func LateGroup(name string) cluster.Group {
-	g := cluster.Group{Name: name, Verdict: cluster.GroupVerdict{Status: cluster.StatusStopped},
-		LateSince: T0}
+	g := cluster.Group{
+		Name:      name,
+		Verdict:   cluster.GroupVerdict{Status: cluster.StatusStopped},
+		LateSince: T0,
+	}
 	return g
 }
 
