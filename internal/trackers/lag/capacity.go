@@ -92,6 +92,8 @@ type flow struct {
 	committed float64
 	// halves contains the rate in each half of the window.
 	halves [2]float64
+	// acceptsWrites is false if the producers may be sending more than the partition receives.
+	acceptsWrites bool
 }
 
 // observeCapacity sets the capacity of a group that is behind.
@@ -181,12 +183,13 @@ func measureLoads(g *group, backlogs map[cluster.PartitionName]bool) (loads map[
 				rate:          writeRate(from, to),
 				committed:     commitRate(from, to),
 				halves:        g.writeRates(p, from, to),
+				acceptsWrites: p.Health(t.MinISROf(p.Partition), nil) > cluster.PartitionUnknown,
 			})
 		}
 	}
 	// Kafka also counts the partitions without commits when it divides them among the members.
 	for name, member := range owners {
-		flows = append(flows, flow{PartitionName: name})
+		flows = append(flows, flow{PartitionName: name, acceptsWrites: true})
 		if l := loads[member.MemberID]; l != nil && !isEmptyLog(g.metadata.Topic(name.Topic).Partition(name.Partition)) {
 			l.hasUnseenWork = true
 		}
@@ -349,6 +352,10 @@ func judgeBusiestPartition(flows []flow, speed float64) *cluster.Capacity {
 	for _, f := range flows {
 		if f.Topic != c.Topic {
 			continue
+		}
+		// A partition that rejects writes only seems to have room.
+		if !f.acceptsWrites && !isTooBusy(f) {
+			return nil
 		}
 		sum += f.rate
 		count++

@@ -147,6 +147,12 @@ func times(n int, rate int64) []int64 { return slices.Repeat([]int64{rate}, n) }
 
 func TestCapacity(t *testing.T) {
 	twoTopics := func(c *capacityTest) { c.topicOf = func(p int) string { return fmt.Sprint("t", 2*p/len(c.writes)) } }
+	rejectsWrites := func(c *capacityTest) {
+		c.change = func(_ *cluster.Group, topics *[]cluster.Topic) {
+			(*topics)[0].MinISR = 2
+			(*topics)[0].StrictMinISR = true
+		}
+	}
 	for name, c := range map[string]struct {
 		writes, speeds []int64
 		change         func(*capacityTest)
@@ -169,6 +175,7 @@ func TestCapacity(t *testing.T) {
 		"two hot partitions":              {[]int64{50, 60, 2, 2, 2, 2}, times(6, 25), nil, "hot_partition[0 1]"},
 		"a hot key above the total":       {[]int64{500, 2, 2}, times(1, 25), nil, "hot_partition[0]"},
 		"spreading would be enough":       {[]int64{30, 16}, times(2, 25), nil, "hot_partition[0]"},
+		"a partition rejects writes":      {[]int64{40, 1}, times(1, 25), rejectsWrites, "none"},
 		"too few partitions":              {times(2, 40), times(1, 25), nil, "too_few_partitions[0 1]"},
 		"another topic takes its time":    {[]int64{50, 10}, times(1, 25), twoTopics, "none"},
 	} {
