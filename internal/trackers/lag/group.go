@@ -70,6 +70,8 @@ type topic struct {
 	hasAppeared bool
 	// isLeftover is true if the group was never seen to consume the topic, so that it does not count.
 	isLeftover bool
+	// wasLeftover is the same before this poll, which may be the first after a restart.
+	wasLeftover bool
 	// isUnread is true if the members of the group have gone on without the topic.
 	isUnread bool
 	// expectsCommits is true if a partition without a commit counts as lagging.

@@ -59,7 +59,7 @@ func (l *losses) observeTopic(g *group, t *topic) {
 		if n := p.Start.Int() - g.firstUnread(t, p); n > 0 && t.isLimited(p) {
 			overtaken += n
 			isFirstSight := !p.history.deleted.counted.Known()
-			isRestarted = isRestarted || isFirstSight && g.mayHaveLostBeforeStart(p)
+			isRestarted = isRestarted || isFirstSight && g.mayHaveLostBeforeStart(t, p)
 		}
 		isRead = true
 		lost += g.countLost(t, p)
@@ -94,7 +94,11 @@ func (g *group) firstUnread(t *topic, p *partition) int64 {
 }
 
 // mayHaveLostBeforeStart reports whether retention may have overtaken the group while evenkeel was not running.
-func (g *group) mayHaveLostBeforeStart(p *partition) bool {
+func (g *group) mayHaveLostBeforeStart(t *topic, p *partition) bool {
+	// What was deleted before the group returned to a topic is no loss.
+	if t.wasLeftover {
+		return false
+	}
 	m := g.memory
 	if m.isLagging() {
 		return true

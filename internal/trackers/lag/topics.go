@@ -23,6 +23,9 @@ type consumption struct {
 
 // observe sets which topics of the group count.
 func (c *consumption) observe(g *group) {
+	for i := range g.topics {
+		g.topics[i].wasLeftover = c.isLeftover(g, &g.topics[i])
+	}
 	c.observeAssignment(g)
 	c.observeManualAssignment(g)
 	for i := range g.topics {
@@ -49,13 +52,22 @@ func (c *consumption) saveCommitted(g *group, t *topic) {
 	}
 }
 
+// hasNeverConsumed reports whether evenkeel knows the topics of a group, and has not seen it consume this one.
+func (c *consumption) hasNeverConsumed(g *group, t *topic) bool {
+	return c.KnowsTopics && g.members <= g.Members && !c.hasConsumed(t.Name)
+}
+
+func (c *consumption) isLeftover(g *group, t *topic) bool {
+	mustCount := g.isDeclared() && len(t.offsets.Commits) > 0
+	return c.hasNeverConsumed(g, t) && !mustCount && len(c.Arrived[t.Name]) == 0
+}
+
 func (c *consumption) classify(g *group, t *topic) {
 	unreadSince := c.UnreadSince[t.Name]
-	if c.KnowsTopics && g.members <= g.Members && !c.hasConsumed(t.Name) {
+	if c.hasNeverConsumed(g, t) {
 		unreadSince = g.memory.Known
-		mustCount := g.isDeclared() && len(t.offsets.Commits) > 0
-		t.isLeftover = !mustCount && len(c.Arrived[t.Name]) == 0
 	}
+	t.isLeftover = c.isLeftover(g, t)
 	t.isUnread = !unreadSince.IsZero()
 	t.expectsCommits = c.expectsCommits(g, t)
 	if t.isLeftover {
