@@ -62,6 +62,8 @@ type nodeRestart struct {
 	isSuspect   bool
 	isOutOfTurn bool
 	isAnnounced bool
+	// mayHaveHarmed is true if a partition of the broker has rejected writes meanwhile, even if only for a moment.
+	mayHaveHarmed bool
 	// hasEndedProcess is false if the node was only frozen or cut off.
 	hasEndedProcess bool
 	// startsPoll is true if a broker has closed a connection of evenkeel, and no hanging request delays the next poll.
@@ -235,6 +237,7 @@ func (t *truth) followRestart(n node, r *nodeRestart, roll *rollTruth) {
 	isOutOfTime := n.runs() && now.Sub(r.started) > catchUpPeriod+slack && !r.isAnnounced
 	isReachable := b == nil || b.IsReachable()
 	r.downSince = since(r.downSince, isDown)
+	r.mayHaveHarmed = r.mayHaveHarmed || t.hasFailingPartition(b)
 	r.harmSince = since(r.harmSince, isDown && b != nil && t.isMissedByClients(b))
 	r.backSince = since(r.backSince, t.sees(n) && isReachable && (t.isBack(n) || isOutOfTime))
 }
@@ -272,6 +275,17 @@ func (t *truth) isMissedByClients(b *broker) bool {
 	return false
 }
 
+// hasFailingPartition reports whether a broker has a replica of a partition that is offline or rejects writes.
+func (t *truth) hasFailingPartition(b *broker) bool {
+	for p := range t.Partitions() {
+		isFailing := !t.HasLeader(p) || t.IsUnderMinISR(p)
+		if isFailing && b != nil && slices.Contains(p.Replicas, b.ID) {
+			return true
+		}
+	}
+	return false
+}
+
 // judgeTurns compares the restarts of a node that evenkeel must have seen with all that the others have had.
 func (t *truth) judgeTurns(n node, nodes []node, roll *rollTruth) {
 	all := t.planned.restarts[n]
@@ -282,8 +296,13 @@ func (t *truth) judgeTurns(n node, nodes []node, roll *rollTruth) {
 			seen = append(seen, r)
 		}
 	}
+	oldest := 0
 	for end, last := range seen {
-		for start, first := range seen[:end] {
+		if t.mayStartOver(n, nodes, seen[:end], last) {
+			oldest = end
+		}
+		for start := oldest; start < end; start++ {
+			first := seen[start]
 			others := t.mostTurns(n, nodes, first.stopped, last.seen)
 			switch {
 			case !first.isOutOfTurn:
@@ -299,6 +318,22 @@ func (t *truth) judgeTurns(n node, nodes []node, roll *rollTruth) {
 	t.allow(rounds >= endlessRounds && time.Since(roll.last) < rollPause+slack, flappingOf(n))
 }
 
+// mayStartOver reports whether a node may have been out of turn before a restart, and another node has restarted since.
+// That depends on which restarts of the others the polls have found to be orderly.
+func (t *truth) mayStartOver(n node, nodes []node, earlier []*nodeRestart, next *nodeRestart) bool {
+	for i, first := range earlier {
+		last := earlier[len(earlier)-1]
+		mustCount := func(r *nodeRestart) bool {
+			isWithin := !r.stopped.Before(first.seen) && r.stopped.Before(last.stopped)
+			return isWithin && !r.seen.IsZero() && !r.isSuspect && !r.mayHaveHarmed
+		}
+		if len(earlier[i:]) >= t.mostRestarts(n, nodes, mustCount)+outOfTurn {
+			return t.mostTurns(n, nodes, last.stopped, next.seen) > 0
+		}
+	}
+	return false
+}
+
 // markOutOfTurn marks some restarts of a node if evenkeel must have counted at least a number of them.
 func markOutOfTurn(all []*nodeRestart, limit int) {
 	if len(all) < limit {
@@ -311,13 +346,17 @@ func markOutOfTurn(all []*nodeRestart, limit int) {
 }
 
 // mostTurns returns the most orderly restarts that the polls of a period may have found for any node but one.
-func (t *truth) mostTurns(n node, nodes []node, from, to time.Time) (most int) {
-	mayCount := func(r *nodeRestart) bool {
+func (t *truth) mostTurns(n node, nodes []node, from, to time.Time) int {
+	return t.mostRestarts(n, nodes, func(r *nodeRestart) bool {
 		return !r.isCrash && !r.stopped.After(to) && !cmp.Or(r.seen, r.end).Before(from)
-	}
+	})
+}
+
+// mostRestarts returns the most matching restarts of any node but one.
+func (t *truth) mostRestarts(n node, nodes []node, counts func(*nodeRestart) bool) (most int) {
 	for _, other := range nodes {
 		if other != n {
-			most = max(most, countRestarts(t.planned.restarts[other], mayCount))
+			most = max(most, countRestarts(t.planned.restarts[other], counts))
 		}
 	}
 	return most
