@@ -17,6 +17,10 @@ func checkUnconfirmed(d *detect.Detector) {
 	if !cluster.CannotConfirm(s) {
 		return
 	}
+	// The brokers can confirm a controller, and evenkeel has noticed that they do not. Another problem reports that.
+	if !s.Unconfirmed && !seesUnconfirmed(d, nil) {
+		return
+	}
 	p := detect.Finding{
 		Severity: cluster.SeverityInfo, Visibility: true,
 		Text:    "evenkeel would not notice if this cluster lost its controller",
