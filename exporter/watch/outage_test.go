@@ -23,6 +23,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 	"github.com/evenkeel/evenkeel/test/util/clustertest"
+	"github.com/evenkeel/evenkeel/test/util/testhost"
 )
 
 const (
@@ -207,6 +208,9 @@ func TestOutageSurvivesStateFile(t *testing.T) {
 
 // TestOutageAllocatesLittle fails if a poll rebuilds the alerts for each metric, or parses a template for each alert.
 func TestOutageAllocatesLittle(t *testing.T) {
+	if testhost.HasRaceDetector() {
+		t.Skip("the race detector adds allocations")
+	}
 	const groups = 300
 	const maxBytesPerGroup = 45_000
 	in := newInstance(t, groups, true)

@@ -6,6 +6,8 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -48,4 +50,11 @@ func NeedLinux(t testing.TB, feature string) {
 	if runtime.GOOS != "linux" {
 		t.Skipf("needs Linux for %s", feature)
 	}
+}
+
+// HasRaceDetector reports whether the test runs with the race detector. Allocations then say little, because sync.Pool
+// drops items at random.
+func HasRaceDetector() bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }
