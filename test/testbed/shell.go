@@ -20,8 +20,8 @@ const (
 	streamsGroupTool = "org.apache.kafka.tools.streams.StreamsGroupCommand"
 )
 
-// transactionsRelease lends its kafka-transactions.sh to older releases.
-const transactionsRelease = "3.9.2"
+// lendingRelease lends its scripts to older releases whose own cannot be used.
+const lendingRelease = "3.9.2"
 
 // toolClasses returns the main classes of the release's scripts. A script that is newer than the release fails,
 // because Java does not find its class.
@@ -72,7 +72,7 @@ func (c *Cluster) Paste(ctx context.Context, line string) error {
 
 // Shell runs a command line in ShellDir, and returns its standard output and standard error, also if it fails. The
 // line can name scripts of the release, such as kafka-topics.sh. Several of them exit with 0 after an error. Before
-// Kafka 3.9, kafka-transactions.sh is that of 3.9.
+// Kafka 3.9, kafka-transactions.sh is that of 3.9, and so are all scripts of a cluster with Users.
 func (c *Cluster) Shell(ctx context.Context, line string) (output string, err error) {
 	// Each line gets its own scripts, because Upgrade changes the release.
 	bin, err := os.MkdirTemp(c.dir, "bin-")
@@ -106,8 +106,10 @@ func (c *Cluster) Shell(ctx context.Context, line string) (output string, err er
 // writeScript writes one of the release's scripts to a directory.
 func (c *Cluster) writeScript(ctx context.Context, dir, name string) (err error) {
 	rel := c.oldest()
-	if name == "kafka-transactions.sh" && rel.tools == "" {
-		rel, err = findKafka(transactionsRelease)
+	// The clients of older releases cannot use SASL on Java 25, because they call Subject.getSubject.
+	needsNewerTool := name == "kafka-transactions.sh" || len(c.spec.Users) > 0
+	if needsNewerTool && rel.tools == "" {
+		rel, err = findKafka(lendingRelease)
 		if err != nil {
 			return err
 		}
