@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/alerts/incidents"
-	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/commands"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -56,11 +55,12 @@ func monitorForTests(t *testing.T, shard config.Shard, alerts string) *Exporter 
 func fireTest(t *testing.T, cfg *config.Config, wait time.Duration, name string, subject ...string) string {
 	var out strings.Builder
 	o := commands.AlertTestOptions{
-		By:        "{{ ann }}",
-		Wait:      wait,
-		Out:       &out,
-		Logger:    quiet,
-		AlertTest: api.AlertTest{Alert: name, For: time.Minute},
+		By:     "{{ ann }}",
+		Wait:   wait,
+		Out:    &out,
+		Logger: quiet,
+		Alert:  name,
+		For:    time.Minute,
 	}
 	if len(subject) > 0 {
 		o.Subjects = map[string]string{subject[0]: subject[1]}
