@@ -382,7 +382,9 @@ func judgeConsumers(flows []flow, speed float64, members int) *cluster.Capacity 
 		all = append(all, f.rate)
 		byTopic[f.Topic] = append(byTopic[f.Topic], f.rate)
 	}
-	if all[0] > speed {
+	// The window can understate the writes, so even a consumer with a single partition needs time to spare.
+	limit := speed / rateMargin
+	if all[0] > limit {
 		return nil
 	}
 	// The number depends most on the busiest partition, whose average may be from before its keys were spread.
@@ -390,7 +392,6 @@ func judgeConsumers(flows []flow, speed float64, members int) *cluster.Capacity 
 		return nil
 	}
 	// The range assignor divides each topic on its own, and the other assignors divide all partitions together.
-	limit := max(speed/rateMargin, all[0])
 	needed := max(fewestConsumers(limit, all), fewestConsumers(limit, slices.Collect(maps.Values(byTopic))...))
 	if needed <= members {
 		return nil
