@@ -100,6 +100,10 @@ type jsonField struct {
 	declaredIn reflect.Type
 }
 
+func (f jsonField) isSame(other jsonField) bool {
+	return f.declaredIn == other.declaredIn && f.Name == other.Name
+}
+
 // jsonFields returns the encoded fields of a struct, including those of embedded structs. The tag api:"-" marks a field
 // that is stored, but never set in a response.
 func jsonFields(t reflect.Type) []jsonField {
@@ -137,8 +141,15 @@ func (f *fieldTables) section(object reflect.Type) string {
 	if introduction := f.template.Lookup(objectName(object)); introduction != nil {
 		b.WriteString(f.execute(introduction, nil) + "\n\n")
 	}
+	fields := jsonFields(object)
+	for _, embedded := range f.embeddedObjects(object) {
+		fmt.Fprintf(&b, "This object has all fields of %s, and these:\n\n", f.notation(embedded))
+		fields = slices.DeleteFunc(fields, func(field jsonField) bool {
+			return slices.ContainsFunc(jsonFields(embedded), field.isSame)
+		})
+	}
 	b.WriteString("| field | type | meaning |\n|---|---|---|\n")
-	for _, field := range jsonFields(object) {
+	for _, field := range fields {
 		name, options, _ := strings.Cut(field.Tag.Get("json"), ",")
 		notation := f.notation(field.Type)
 		if strings.Contains(options, "omit") {
@@ -147,6 +158,22 @@ func (f *fieldTables) section(object reflect.Type) string {
 		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", name, notation, f.meaning(field))
 	}
 	return b.String()
+}
+
+// embeddedObjects returns the embedded structs that have a table of their own, so that their fields are listed only once.
+func (f *fieldTables) embeddedObjects(object reflect.Type) []reflect.Type {
+	var all []reflect.Type
+	for field := range object.Fields() {
+		if !field.Anonymous {
+			continue
+		}
+		if slices.Contains(f.objects, field.Type) {
+			all = append(all, field.Type)
+			continue
+		}
+		all = append(all, f.embeddedObjects(field.Type)...)
+	}
+	return all
 }
 
 // meaning turns the comment "Rack is the broker's rack." into "the broker's rack". Only the first paragraph is used.
