@@ -33,6 +33,9 @@ func (a age) ofMessage() time.Duration { return a.least - a.lostWait }
 
 func (a age) isPrecise() bool { return a.most-a.least <= a.most/10 }
 
+// mayBeBlocked reports whether the records that look like transaction markers may be messages behind an open transaction.
+func (a age) mayBeBlocked() bool { return a.mayBeInvisible && a.most == unbounded }
+
 // addAge adds the age of a message in a topic to that of the group.
 func (g *group) addAge(t *topic, a age) {
 	ofMessage := max(g.age.ofMessage(), a.ofMessage()-t.retryDelay)
@@ -103,8 +106,9 @@ func (p *partition) lagTime(now time.Time) lagTime {
 	if p.age.estimate.Known() {
 		return lagTime{highest: p.age.estimate, isPartial: p.age.skipsRecords}
 	}
-	// The message for which the group was waiting keeps aging while the partition cannot be read.
-	if _, latest, ok := p.log.writeTimeBounds(p.history.lastCommit); ok && !p.isReadable {
+	// The message for which the group was waiting keeps aging until a poll shows otherwise.
+	isUnchecked := !p.isReadable || p.age.mayBeBlocked()
+	if _, latest, ok := p.log.writeTimeBounds(p.history.lastCommit); ok && isUnchecked {
 		return lagTime{isPartial: true, waited: ageAt(now, latest)}
 	}
 	return lagTime{isPartial: true, waited: p.age.least}

@@ -126,3 +126,19 @@ func TestNewMessagesKeepBlockedGroupLagging(t *testing.T) {
 	clustertest.Equal(t, "lagging", !before.IsZero(), true)
 	clustertest.Equal(t, "lagging since", f.pollUntil(markerPause+time.Minute).LateSince, before)
 }
+
+func TestRestartDoesNotUnderstateBlockedGroup(t *testing.T) {
+	f := newMarkerTest(t, 3, 0)
+	f.topic.Partitions[0].Stable = cluster.OffsetAt(100)
+	f.pollUntil(50 * time.Minute)
+	// The other partition has younger messages, and too many to be markers.
+	f.commits[1] = 100
+	f.poll()
+	f.end(1, 200)
+	f.expectLagTime(f.pollUntil(time.Hour), time.Hour)
+	f.restart()
+	f.topic.Partitions[0].Stable = cluster.UnknownOffset
+	clustertest.Equal(t, "lag without the last stable offset", f.poll().LagTime, cluster.UnknownAge)
+	f.topic.Partitions[0].Stable = cluster.OffsetAt(100)
+	f.expectLagTime(f.poll(), time.Hour)
+}
