@@ -24,6 +24,8 @@ type topicLog struct {
 	identity   cluster.Topic
 	partitions []log
 	isUsed     bool
+	// isRestored is true for a topic from the state file until this process has read the offsets of all groups.
+	isRestored bool
 }
 
 type log struct {
@@ -159,11 +161,26 @@ func (l *logs) keepUnread(h *history, slot int) {
 // keepAll is for a group whose offsets this process has not seen yet, so that it may be waiting for any message.
 func (l *logs) keepAll(m *GroupMemory) {
 	for _, name := range slices.AppendSeq(slices.Clip(m.Consumed), maps.Keys(m.Logs)) {
-		if log := l.topics[name]; log != nil {
-			log.isUsed = true
-			for id := range log.partitions {
-				log.partitions[id].keep(0, &topicHistory{isExpected: true})
-			}
+		if t := l.topics[name]; t != nil {
+			t.keepAll(&topicHistory{isExpected: true})
+		}
+	}
+}
+
+func (t *topicLog) keepAll(h *topicHistory) {
+	t.isUsed = true
+	for id := range t.partitions {
+		t.partitions[id].keep(0, h)
+	}
+}
+
+// keepRestored keeps the logs from the state file while a group has not been read. The state file does not say which
+// topics a retired group has offsets in, or which leftover topics another group has.
+func (l *logs) keepRestored(hasUnreadGroup bool) {
+	for _, t := range l.topics {
+		t.isRestored = t.isRestored && hasUnreadGroup
+		if t.isRestored {
+			t.keepAll(&topicHistory{isParked: true})
 		}
 	}
 }
@@ -195,13 +212,18 @@ func (l *logs) prune(memories map[string]*GroupMemory, histories map[string]*his
 			t.partitions[i].wasMisdated = false
 		}
 	}
+	hasUnreadGroup := false
 	for name, m := range memories {
 		if h := histories[name]; h != nil && h.known {
 			l.keepUnread(h, slot)
-		} else if !m.Oldest.IsZero() {
+			continue
+		}
+		hasUnreadGroup = hasUnreadGroup || !m.IsDeleted
+		if !m.Oldest.IsZero() {
 			l.keepAll(m)
 		}
 	}
+	l.keepRestored(hasUnreadGroup)
 	maps.DeleteFunc(l.topics, func(_ string, t *topicLog) bool { return !t.isUsed })
 	for _, t := range l.topics {
 		t.isUsed = false

@@ -99,7 +99,9 @@ func (l *logs) restore(metadata *cluster.TopicMetadata) {
 		if !topic.IsMonitored() || !topic.HasIdentity(saved.Topic) {
 			continue
 		}
-		partitions := l.add(topic).partitions
+		restored := l.add(topic)
+		restored.isRestored = true
+		partitions := restored.partitions
 		for id := range partitions {
 			for _, end := range saved.Ends[int32(id)] {
 				partitions[id].observe(end[0], time.UnixMilli(end[2]), time.UnixMilli(end[1]), 0)
