@@ -1,6 +1,7 @@
 package lag
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -29,6 +30,8 @@ type Search struct {
 	// requested is a single lookup that checks the log's timestamps, or zero.
 	requested       time.Time
 	hasAskedAtStart bool
+	// endsIfIdle is true if the search leaves a log that seems idle to the next poll, which checks its timestamps first.
+	endsIfIdle bool
 }
 
 // Searches returns a search for each log that has unread messages of unknown age, by topic and partition. The snapshot
@@ -40,11 +43,11 @@ func Searches(lookups OffsetLookups, s *cluster.Snapshot) map[string]map[int32]*
 	}
 	metadata, _ := s.Metadata.Get()
 	t.logs.restore(metadata)
-	plan := searchPlan{Tracker: t, metadata: metadata, read: s.Outcomes[cluster.SourceOffsets]}
+	plan := searchPlan{Tracker: t, metadata: metadata, read: s.Outcomes[cluster.SourceOffsets], hasNextPoll: lookups.hasNextPoll}
 	if groups, ok := s.Groups.Get(); ok && lookups.tracker != nil {
 		for g := range cluster.AllGroups(groups) {
 			for i := range g.Topics {
-				plan.addUnread(t.histories[g.Name], &g.Topics[i], lookups.hasNextPoll && g.Members > 0)
+				plan.addUnread(g, &g.Topics[i])
 			}
 		}
 	}
@@ -72,20 +75,22 @@ type searchPlan struct {
 	read     cluster.Outcome
 	searches map[string]map[int32]*Search
 	// waiting contains the messages that their groups will probably have read by the next poll.
-	waiting []unreadMessage
+	waiting     []unreadMessage
+	hasNextPoll bool
 }
 
-// addUnread adds the oldest unread message in each partition of a topic, unless its age is known. If mayWait is true,
-// it leaves out those that the group is about to read. The history is nil for a new group.
-func (plan *searchPlan) addUnread(h *history, offsets *cluster.GroupOffsets, mayWait bool) {
+// addUnread adds the oldest unread message in each partition of a topic, unless its age is known. If another poll
+// follows, it leaves out those that the group is about to read.
+func (plan *searchPlan) addUnread(g *cluster.Group, offsets *cluster.GroupOffsets) {
 	topic := plan.metadata.Topic(offsets.Topic)
 	if !topic.IsMonitored() {
 		return
 	}
 	logs := plan.logs.add(topic).partitions
 	hasTransactions := plan.metadata.Topic(transactionsTopic) != nil
+	mayWait := plan.hasNextPoll && g.Members > 0
 	var known *topicHistory
-	if h != nil {
+	if h := plan.histories[g.Name]; h != nil {
 		known = h.topics[topic.Name]
 	}
 	for _, c := range offsets.Commits {
@@ -102,6 +107,9 @@ func (plan *searchPlan) addUnread(h *history, offsets *cluster.GroupOffsets, may
 			continue
 		}
 		plan.add(topic, p, &logs[p.ID].timeline, next)
+		if search := plan.searches[topic.Name][p.ID]; search != nil && plan.mayBeUnsaved(g, search.log, next) {
+			search.endsIfIdle = true
+		}
 		plan.checkTimestamps(topic, p, &logs[p.ID].timeline, next)
 		// The age of the newest record shows whether one aborted transaction may have written all unread ones.
 		if hasTransactions {
@@ -135,6 +143,21 @@ func (plan *searchPlan) mayKeepUp(p *cluster.Partition, log *timeline, offset in
 		return false
 	}
 	return p.End.Int()-offset <= (p.End.Int()-p.Start.Int())/maxWaitingShare
+}
+
+// mayBeUnsaved reports whether a message may have arrived just before a restart, too late for the state file. A slow
+// producer clock would then make a group that was on time look far behind.
+func (plan *searchPlan) mayBeUnsaved(g *cluster.Group, log *timeline, offset int64) bool {
+	m := plan.memories[g.Name]
+	if !plan.hasNextPoll || m == nil {
+		return false
+	}
+	// This process has found the group itself.
+	if !m.Known.Before(cmp.Or(plan.started, plan.read.Finished)) {
+		return false
+	}
+	least, _ := log.observedAge(offset, plan.read.Finished)
+	return least < plan.resolution()
 }
 
 func (plan *searchPlan) add(topic *cluster.Topic, p *cluster.Partition, log *timeline, offset int64) {
@@ -214,4 +237,8 @@ func (s *Search) Next() (at time.Time, needed bool) {
 // Add narrows the search by the response to the last lookup.
 func (s *Search) Add(r TimestampOffset) {
 	s.copy.addResult(r, s.start, s.read.Finished, s.slots.resolution())
+	hasBecomeIdle := s.log.seemedIdleAt == 0 && s.copy.seemedIdleAt != 0
+	if s.endsIfIdle && hasBecomeIdle {
+		s.offsets = nil
+	}
 }
