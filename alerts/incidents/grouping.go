@@ -129,7 +129,7 @@ func (p *pass) comesBack(f *finding, in *live) bool {
 	}
 	// An incident that other servers have kept going is not recent for this one.
 	nodes := p.nodesOf(f)
-	if len(nodes) > 0 && !slices.ContainsFunc(in.Problems, func(known *Problem) bool { return p.mayBeRecentFor(nodes, known) }) {
+	if len(nodes) > 0 && !slices.ContainsFunc(in.Problems, func(known *Problem) bool { return p.mayBeRecentFor(f, nodes, known) }) {
 		return false
 	}
 	// Replicas that catch up follow both a fault and planned work, and also a broker that was only a part of an outage.
@@ -148,8 +148,9 @@ func (p *pass) comesBack(f *finding, in *live) bool {
 	return !f.Part && p.sharesSubject(f, in)
 }
 
-// mayBeRecentFor reports whether a problem has lasted until recently, and is not only about other brokers than some nodes.
-func (p *pass) mayBeRecentFor(nodes []string, known *Problem) bool {
+// mayBeRecentFor reports whether a problem has lasted until recently, and is not only about other brokers than the nodes
+// of a finding.
+func (p *pass) mayBeRecentFor(f *finding, nodes []string, known *Problem) bool {
 	// An imbalance can outlast a fault by any time, so it does not keep that fault recent.
 	if known.Key == cluster.KeyImbalance {
 		return false
@@ -157,7 +158,15 @@ func (p *pass) mayBeRecentFor(nodes []string, known *Problem) bool {
 	if !known.End.IsZero() && p.now.Sub(known.End) > maxPause {
 		return false
 	}
-	return len(known.Brokers) == 0 || slices.ContainsFunc(known.Brokers, func(id int32) bool { return slices.Contains(nodes, cluster.NodeName(id)) })
+	if len(known.Brokers) > 0 {
+		return slices.ContainsFunc(known.Brokers, func(id int32) bool { return slices.Contains(nodes, cluster.NodeName(id)) })
+	}
+	// A broker's own problem can take over from one that lists no broker, or follow an outage of several brokers.
+	if known.End.IsZero() || known.Key == cluster.KeyBrokersDown {
+		return true
+	}
+	// Otherwise the broker may only have been a suspect, such as one end of a lagging link.
+	return subjectOf(f.Key) != cluster.SubjectBroker
 }
 
 func (p *pass) sharesSubject(f *finding, in *live) bool {

@@ -126,6 +126,31 @@ func TestOnlyRecentFaultComesBack(t *testing.T) {
 	}
 }
 
+func TestBrokerContinuesOnlyItsOwnFault(t *testing.T) {
+	for name, c := range map[string]struct {
+		key     cluster.ProblemKey
+		brokers []int32
+		pause   time.Duration
+		want    int
+	}{
+		"it was a suspect":        {key: cluster.KeyReplicasLag, pause: 10 * time.Minute, want: 2},
+		"it was blamed":           {key: cluster.KeyReplicasLag, brokers: []int32{1}, pause: 10 * time.Minute, want: 1},
+		"its problem takes over":  {key: cluster.KeyReplicasLag, want: 1},
+		"it was down with others": {key: cluster.KeyBrokersDown, pause: 10 * time.Minute, want: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t)
+			first := s.problem(c.key, alert.UnderReplicated, "The cluster has a problem")
+			first.Nodes = []string{"1"}
+			first.Brokers = c.brokers
+			s.polls(2*time.Minute, first)
+			s.polls(c.pause)
+			s.polls(time.Minute, s.down(1, alert.BrokerDown))
+			clustertest.Equal(t, "incidents", s.count(), c.want)
+		})
+	}
+}
+
 func TestLostSightLinksNoOlderFault(t *testing.T) {
 	s := newScene(t)
 	old := s.down(1, alert.BrokerDown)
