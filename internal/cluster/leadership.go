@@ -35,8 +35,11 @@ type Leadership struct {
 	Since time.Time
 	// Advanced is the end of the first poll that found its high watermark advanced at this epoch, or zero.
 	Advanced time.Time
-	// IsAssumed is true if the broker is Proven only by waiting, although its replica.lag.time.max.ms is unknown.
+	// IsAssumed is true if the broker is Proven only by waiting, in a release that cannot report replica.lag.time.max.ms.
 	IsAssumed bool
+	// IsInconclusive is true if the broker is OnTrial and further waiting proves nothing, because its
+	// replica.lag.time.max.ms is unknown. It takes a replicated message to end the trial.
+	IsInconclusive bool
 	// Registered is the broker's History.RegisteredSince.
 	Registered time.Time
 }
@@ -49,8 +52,8 @@ func ReplicaLagTime(s *Snapshot) time.Duration {
 	return cmp.Or(s.ReplicaLagTime, 30*time.Second)
 }
 
-// MaxTrialPeriod is how long a broker with traffic stays on trial if none of its high watermarks advances, and its
-// replica.lag.time.max.ms is unknown. The trial has to end, because the producers may simply have stopped.
+// MaxTrialPeriod is how long a trial waits for a high watermark to advance if the broker has traffic, and its
+// replica.lag.time.max.ms is unknown. The wait has to end, because the producers may simply have stopped.
 const MaxTrialPeriod = 10 * time.Minute
 
 // TrialPeriod returns how long it takes at most until the metadata shows that followers cannot reach a new leader. That

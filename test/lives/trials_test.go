@@ -9,6 +9,7 @@ import (
 
 const (
 	hideLagTime     = "set the hidden replica.lag.time.max.ms to LAGTIME"
+	reportLagTime   = "report replica.lag.time.max.ms"
 	restartIsolated = "restart broker BROKER with a listener that its followers cannot reach"
 	addIdleTopic    = "create an idle topic"
 
@@ -24,7 +25,7 @@ var trialSteps = []step{
 		l.restartBroker(b)
 		b.IsIsolated = true
 	})},
-	{text: "report replica.lag.time.max.ms", do: onCluster(func(l *life, _ arguments) { l.ReportsLagTime = true })},
+	{text: reportLagTime, do: onCluster(func(l *life, _ arguments) { l.ReportsLagTime = true })},
 	{text: addIdleTopic, do: onCluster(func(l *life, _ arguments) { l.CreateTopic("idle", len(l.Brokers), 3) })},
 	expect("NUMBER partitions on trial at broker BROKER", func(l *life, a arguments) bool {
 		return len(l.Brokers[a.count("BROKER")].ElectedInIsolation) == a.count("NUMBER")

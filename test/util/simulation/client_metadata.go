@@ -223,7 +223,8 @@ func (c *client) BrokerConfigs(ctx context.Context, n kafka.Node, _ ...string) (
 		if b.UsesZooKeeper() {
 			settings["zookeeper.connect"] = strings.Join(ZooKeeperServers, ",")
 		}
-		if c.ReportsLagTime {
+		// Followers leave an ISR only when the simulation advances, which can be later than the limit would promise.
+		if c.ReportsLagTime && !b.IsIsolated {
 			settings["replica.lag.time.max.ms"] = fmt.Sprint(max(c.ReplicaLagTime, 30*time.Second).Milliseconds())
 		}
 		if b.HasThrottleRate {
