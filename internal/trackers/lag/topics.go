@@ -15,7 +15,7 @@ type consumption struct {
 	// the partitions of members, or commits without members, so that it would know of others.
 	Consumed    []string `json:"consumed,omitempty"`
 	KnowsTopics bool     `json:"knows_topics,omitempty"`
-	// UnreadSince contains since when the members have no longer consumed one of these topics.
+	// UnreadSince contains, for each topic in Consumed that the members have stopped consuming, when they stopped.
 	UnreadSince map[string]time.Time `json:"unread_since,omitempty"`
 	// Arrived contains when messages began to wait in a partition without a commit, by topic.
 	Arrived map[string]map[int32]time.Time `json:"arrived,omitempty"`
