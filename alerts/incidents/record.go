@@ -120,7 +120,7 @@ func (r *Record) Observe(s *cluster.Snapshot, isFirstShard bool) []Notification 
 		s:           s,
 		now:         s.Finished,
 		restarting:  restartingNodes(s),
-		linked:      map[link]*live{},
+		linked:      make(map[link]*live, 2*len(r.members)),
 		isOvertaken: map[findingKey]bool{},
 		listed:      map[cluster.ProblemKey]bool{},
 		isBlind:     map[*live]bool{},
