@@ -124,6 +124,7 @@ clusters:
         KafkaUnderReplicated: {enabled: false}
   - name: helm
     disposable: true
+    metrics: {per_partition: kafka_exporter}
     zookeeper: {servers: "127.0.0.1:22181/kafka", discover: no}
     kafka: {brokers: ["127.0.0.1:29092"]}
     rebalance: {mode: false}
