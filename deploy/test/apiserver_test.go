@@ -12,7 +12,10 @@ import (
 	policy "k8s.io/api/policy/v1"
 )
 
-const setImage = "--set=image.repository=registry.example.org/evenkeel"
+const (
+	setImage      = "--set=image.repository=registry.example.org/evenkeel"
+	withoutVolume = "--set=persistence.enabled=false"
+)
 
 // TestAPIServer installs and upgrades on a real API server. Helm 3 patches resources, and Helm 4 uses
 // server-side apply.
@@ -109,9 +112,7 @@ func (h helmBinary) testUpgrade(t *testing.T, file string) {
 		if hadRules {
 			checkEachAlertOnce(t, installedAlerts(t))
 		}
-		// Reused values include the old default of persistence.enabled.
-		wantsClaims := len(claims) > 0 || flag != "--reuse-values"
-		if got := identities(t, "pvc"); (len(got) > 0) != wantsClaims {
+		if got := identities(t, "pvc"); (len(got) > 0) != (len(claims) > 0) {
 			t.Errorf("%s: got the claims %v", flag, got)
 		}
 		run(t, string(h), "rollback", "evenkeel", "1")
@@ -119,11 +120,11 @@ func (h helmBinary) testUpgrade(t *testing.T, file string) {
 	}
 }
 
-// testPersistence upgrades a released installation without a volume, and scales it up and down.
+// testPersistence adds a volume to an installation, and scales it up and down.
 func (h helmBinary) testPersistence(t *testing.T) {
-	h.installReleased(t, "testdata/releases/0.10.0/values/default.yaml")
+	h.install(t, chartDir, setImage, withoutVolume)
 	// Otherwise a second replica would turn sharing on, which restarts the first one.
-	notes := h.upgrade(t, "--reset-then-reuse-values", "--set=shareState=true")
+	notes := h.upgrade(t, "--reuse-values", "--set=persistence.enabled=true,shareState=true")
 	if !strings.Contains(notes, "evenkeel pause") {
 		t.Errorf("no warning about a lost pause: %s", notes)
 	}
@@ -148,14 +149,14 @@ func (h helmBinary) testPersistence(t *testing.T) {
 
 // testNoStorageClass takes both ways out that the notes offer if a claim stays pending.
 func (h helmBinary) testNoStorageClass(t *testing.T) {
-	h.installReleased(t, "testdata/releases/0.10.0/values/default.yaml")
-	if notes := h.upgrade(t); !strings.Contains(notes, "persistence.storageClass") {
+	h.install(t, chartDir, setImage, withoutVolume)
+	if notes := h.upgrade(t, "--reset-values"); !strings.Contains(notes, "persistence.storageClass") {
 		t.Errorf("no advice for a pending pod: %s", notes)
 	}
 	waitForPods(t, "evenkeel-state")
 	h.upgrade(t, "--reuse-values", "--set=persistence.storageClass=fast")
 	waitFor(t, "fast", "get", "pvc/evenkeel-state", "--output=jsonpath={.spec.storageClassName}")
-	h.upgrade(t, "--reuse-values", "--set=persistence.enabled=false")
+	h.upgrade(t, "--reuse-values", withoutVolume)
 	waitFor(t, "1Gi", "get", "pods", "--output=jsonpath={..emptyDir.sizeLimit}")
 }
 

@@ -385,6 +385,8 @@ func alerts(spec monitoring.PrometheusRuleSpec) map[string]monitoring.Rule {
 	return all
 }
 
+const lastRelease = "testdata/releases/0.11.0"
+
 // TestUpgrade checks that releases in testdata can be upgraded: with `kubectl apply`, and with
 // `helm upgrade`, also with --reuse-values.
 func TestUpgrade(t *testing.T) {
@@ -431,10 +433,6 @@ func checkUpgrade(t *testing.T, before, after []runtime.Object) {
 		if rule, ok := o.(*monitoring.PrometheusRule); ok && len(rule.Spec.Groups) == 0 {
 			continue
 		}
-		if d, ok := o.(*apps.Deployment); ok && d.Spec.Selector.MatchLabels["evenkeel/replica"] != "" {
-			checkReplaced(t, d, after)
-			continue
-		}
 		is, found := now[nameOf(o)]
 		if was := lasting(o); !found || !reflect.DeepEqual(is, was) {
 			t.Errorf("%s: %v, was %v", nameOf(o), is, was)
@@ -447,17 +445,6 @@ func countPods(all []runtime.Object) (count int32) {
 		count += *d.Spec.Replicas
 	}
 	return count
-}
-
-// checkReplaced checks that a Deployment with another name takes over the claim of a further replica of 0.10.0.
-func checkReplaced(t *testing.T, old *apps.Deployment, after []runtime.Object) {
-	t.Helper()
-	takesOver := func(d *apps.Deployment) bool {
-		return d.Name != old.Name && reflect.DeepEqual(stateVolume(d), stateVolume(old))
-	}
-	if !slices.ContainsFunc(ofType[*apps.Deployment](after), takesOver) {
-		t.Errorf("no new Deployment has the claim of %s", old.Name)
-	}
 }
 
 // contentHash ends the name of a ConfigMap that Kustomize has generated. It changes with every edit.

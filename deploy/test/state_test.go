@@ -59,9 +59,9 @@ func TestClaimPerReplica(t *testing.T) {
 	}
 }
 
-// TestSharing also renders the values over the defaults of 0.10.0, as --reuse-values does.
+// TestSharing also renders the values over the defaults of the last release, as --reuse-values does.
 func TestSharing(t *testing.T) {
-	released := values(t, read(t, "testdata/releases/0.10.0/values.yaml"))
+	released := values(t, read(t, lastRelease+"/values.yaml"))
 	for text, want := range map[string]bool{
 		"{}":                                   false,
 		"{shards: 2}":                          false,

@@ -86,7 +86,13 @@ spec:
       - env:
         - name: EVENKEEL_CONFIG
           value: /etc/evenkeel/config/evenkeel.yml
-        image: registry.example.org/evenkeel:0.10.0
+        - name: POD_NAMESPACE
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.namespace
+        - name: EVENKEEL_WEB_EXTERNAL_URL
+          value: http://evenkeel.$(POD_NAMESPACE).svc:9308
+        image: registry.example.org/evenkeel:0.11.0
         livenessProbe:
           failureThreshold: 6
           httpGet:
@@ -134,9 +140,6 @@ spec:
           type: RuntimeDefault
       serviceAccountName: evenkeel
       volumes:
-      - name: state
-        persistentVolumeClaim:
-          claimName: evenkeel-state
       - configMap:
           name: evenkeel-52bmgg8df2
         name: config
@@ -144,6 +147,9 @@ spec:
         secret:
           optional: true
           secretName: evenkeel-kafka
+      - name: state
+        persistentVolumeClaim:
+          claimName: evenkeel-state
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

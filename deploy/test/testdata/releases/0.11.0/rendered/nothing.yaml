@@ -8,20 +8,21 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "all"
 spec:
   type: ClusterIP
-  selector:
+  selector: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
     app.kubernetes.io/component: "all"
     evenkeel/shard: "0"
   ports:
     - {name: http, port: 9308, targetPort: http, protocol: TCP}
+
 ---
 # Source: evenkeel/templates/deployment.yaml
 apiVersion: apps/v1
@@ -32,10 +33,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "all"
 spec:
   replicas: 1
@@ -55,11 +56,12 @@ spec:
       labels:
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.10.0"
+        app.kubernetes.io/version: "0.11.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.10.0
+        helm.sh/chart: evenkeel-0.11.0
         app.kubernetes.io/component: "all"
+        evenkeel/service: evenkeel
         evenkeel/shard: "0"
       annotations:
         evenkeel/config: "my-evenkeel"
@@ -75,13 +77,14 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: evenkeel
-          image: "registry.example.org/evenkeel:0.10.0"
+          image: "registry.example.org/evenkeel:0.11.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: EVENKEEL_CONFIG
               value: /etc/evenkeel/config/evenkeel.yml
             - {name: EVENKEEL_STATE_EPHEMERAL_DIR, value: /var/lib/evenkeel}
             - {name: EVENKEEL_CONFIG_AUTO_RELOAD_INTERVAL, value: 30s}
+            - {name: EVENKEEL_WEB_EXTERNAL_URL, value: "http://evenkeel.monitoring.svc:9308"}
           securityContext: 
             allowPrivilegeEscalation: false
             capabilities:
@@ -125,8 +128,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: evenkeel
     app.kubernetes.io/part-of: evenkeel
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: evenkeel-0.11.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -143,7 +146,7 @@ spec:
   containers:
     - name: check
       args: [check]
-      image: "registry.example.org/evenkeel:0.10.0"
+      image: "registry.example.org/evenkeel:0.11.0"
       imagePullPolicy: IfNotPresent
       env:
         - name: EVENKEEL_CONFIG
@@ -162,3 +165,4 @@ spec:
       secret: {secretName: "my-evenkeel"}
     - name: state
       emptyDir: {sizeLimit: "1Gi"}
+

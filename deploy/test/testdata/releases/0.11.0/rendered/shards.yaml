@@ -8,19 +8,19 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "all"
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels:
+    matchLabels: 
       app.kubernetes.io/name: "evenkeel"
       app.kubernetes.io/instance: "evenkeel"
       app.kubernetes.io/component: "all"
-      evenkeel/shard: "0"
+      evenkeel/service: "evenkeel-0"
 ---
 # Source: evenkeel/templates/poddisruptionbudget.yaml
 apiVersion: policy/v1
@@ -31,19 +31,20 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "all"
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels:
+    matchLabels: 
       app.kubernetes.io/name: "evenkeel"
       app.kubernetes.io/instance: "evenkeel"
       app.kubernetes.io/component: "all"
-      evenkeel/shard: "1"
+      evenkeel/service: "evenkeel-1"
+
 ---
 # Source: evenkeel/templates/serviceaccount.yaml
 apiVersion: v1
@@ -54,11 +55,12 @@ metadata:
   labels: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
 automountServiceAccountToken: false
+
 ---
 # Source: evenkeel/templates/config.yaml
 apiVersion: v1
@@ -69,10 +71,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "all"
 data:
   evenkeel.yml: |
@@ -85,6 +87,88 @@ data:
         - kafka:9092
       name: default
     state_file: /var/lib/evenkeel/state.json
+
+---
+# Source: evenkeel/templates/persistentvolumeclaim.yaml
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: "evenkeel-0-state"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.11.0
+    app.kubernetes.io/component: "all"
+spec:
+  accessModes: 
+    - ReadWriteOnce
+  resources:
+    requests: {storage: "1Gi"}
+---
+# Source: evenkeel/templates/persistentvolumeclaim.yaml
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: "evenkeel-0-replica-1-state"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.11.0
+    app.kubernetes.io/component: "all"
+spec:
+  accessModes: 
+    - ReadWriteOnce
+  resources:
+    requests: {storage: "1Gi"}
+---
+# Source: evenkeel/templates/persistentvolumeclaim.yaml
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: "evenkeel-1-state"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.11.0
+    app.kubernetes.io/component: "all"
+spec:
+  accessModes: 
+    - ReadWriteOnce
+  resources:
+    requests: {storage: "1Gi"}
+---
+# Source: evenkeel/templates/persistentvolumeclaim.yaml
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: "evenkeel-1-replica-1-state"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.11.0
+    app.kubernetes.io/component: "all"
+spec:
+  accessModes: 
+    - ReadWriteOnce
+  resources:
+    requests: {storage: "1Gi"}
+
 ---
 # Source: evenkeel/templates/service.yaml
 apiVersion: v1
@@ -95,18 +179,18 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "all"
 spec:
   type: ClusterIP
-  selector:
+  selector: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
     app.kubernetes.io/component: "all"
-    evenkeel/shard: "0"
+    evenkeel/service: "evenkeel-0"
   ports:
     - {name: http, port: 9308, targetPort: http, protocol: TCP}
 ---
@@ -119,20 +203,21 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "all"
 spec:
   type: ClusterIP
-  selector:
+  selector: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
     app.kubernetes.io/component: "all"
-    evenkeel/shard: "1"
+    evenkeel/service: "evenkeel-1"
   ports:
     - {name: http, port: 9308, targetPort: http, protocol: TCP}
+
 ---
 # Source: evenkeel/templates/deployment.yaml
 apiVersion: apps/v1
@@ -143,18 +228,16 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "all"
 spec:
-  replicas: 2
+  replicas: 1
   revisionHistoryLimit: 3
-  strategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}
-  # The old pod keeps running until the new one has polled Kafka and taken over a pause of elections.
-  # This leaves time for two failed polls.
-  minReadySeconds: 60
+  # Two pods cannot use the same state file.
+  strategy: {type: Recreate}
   selector:
     matchLabels:
       app.kubernetes.io/name: "evenkeel"
@@ -166,11 +249,12 @@ spec:
       labels:
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.10.0"
+        app.kubernetes.io/version: "0.11.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.10.0
+        helm.sh/chart: evenkeel-0.11.0
         app.kubernetes.io/component: "all"
+        evenkeel/service: evenkeel-0
         evenkeel/shard: "0"
       annotations:
         # Replaces the pods if the configuration changes.
@@ -181,19 +265,20 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext: 
+        fsGroup: 65532
         runAsNonRoot: true
         seccompProfile:
           type: RuntimeDefault
       terminationGracePeriodSeconds: 30
       containers:
         - name: evenkeel
-          image: "registry.example.org/evenkeel:0.10.0"
+          image: "registry.example.org/evenkeel:0.11.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: EVENKEEL_CONFIG
               value: /etc/evenkeel/config/evenkeel.yml
-            - {name: EVENKEEL_STATE_EPHEMERAL_DIR, value: /var/lib/evenkeel}
             - {name: EVENKEEL_STATE_SHARE, value: "true"}
+            - {name: EVENKEEL_WEB_EXTERNAL_URL, value: "http://evenkeel-0.monitoring.svc:9308"}
           resources: 
             limits:
               memory: 384Mi
@@ -231,7 +316,107 @@ spec:
         - name: config
           configMap: {name: "evenkeel"}
         - name: state
-          emptyDir: {sizeLimit: "1Gi"}
+          persistentVolumeClaim: {claimName: "evenkeel-0-state"}
+---
+# Source: evenkeel/templates/deployment.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: "evenkeel-0-replica1"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.11.0
+    app.kubernetes.io/component: "all"
+spec:
+  replicas: 1
+  revisionHistoryLimit: 3
+  # Two pods cannot use the same state file.
+  strategy: {type: Recreate}
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: "evenkeel"
+      app.kubernetes.io/instance: "evenkeel"
+      app.kubernetes.io/component: "all"
+      evenkeel/replica: "1"
+      evenkeel/service: evenkeel-0
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: "evenkeel"
+        app.kubernetes.io/instance: "evenkeel"
+        app.kubernetes.io/version: "0.11.0"
+        app.kubernetes.io/part-of: evenkeel
+        app.kubernetes.io/managed-by: Helm
+        helm.sh/chart: evenkeel-0.11.0
+        app.kubernetes.io/component: "all"
+        evenkeel/replica: "1"
+        evenkeel/service: evenkeel-0
+      annotations:
+        # Replaces the pods if the configuration changes.
+        checksum/config: bc692cfd9874bb3cf03332318ce409cf8b899132373823bedaea46eaa0f63003
+    spec:
+      serviceAccountName: "evenkeel"
+      # evenkeel does not use the API of Kubernetes. The token for an IAM role is another volume.
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext: 
+        fsGroup: 65532
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
+      terminationGracePeriodSeconds: 30
+      containers:
+        - name: evenkeel
+          image: "registry.example.org/evenkeel:0.11.0"
+          imagePullPolicy: IfNotPresent
+          env:
+            - name: EVENKEEL_CONFIG
+              value: /etc/evenkeel/config/evenkeel.yml
+            - {name: EVENKEEL_STATE_SHARE, value: "true"}
+            - {name: EVENKEEL_WEB_EXTERNAL_URL, value: "http://evenkeel-0.monitoring.svc:9308"}
+          resources: 
+            limits:
+              memory: 384Mi
+            requests:
+              cpu: 50m
+              memory: 96Mi
+          securityContext: 
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          args: 
+            - --web.listen-address=:9308
+            - --shard=0/2
+            - --log.level=info
+            - --log.format=logfmt
+          ports:
+            - {name: http, containerPort: 9308, protocol: TCP}
+          livenessProbe:
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          # Not /-/ready: it fails until every cluster has been reached. A pod that starts during
+          # an outage must serve its metrics and status page, too.
+          readinessProbe:
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
+            periodSeconds: 5
+            timeoutSeconds: 3
+          volumeMounts: 
+            - {name: config, mountPath: /etc/evenkeel/config, readOnly: true}
+            - {name: state, mountPath: /var/lib/evenkeel}
+      volumes: 
+        - name: config
+          configMap: {name: "evenkeel"}
+        - name: state
+          persistentVolumeClaim: {claimName: "evenkeel-0-replica-1-state"}
 ---
 # Source: evenkeel/templates/deployment.yaml
 apiVersion: apps/v1
@@ -242,18 +427,16 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "all"
 spec:
-  replicas: 2
+  replicas: 1
   revisionHistoryLimit: 3
-  strategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}
-  # The old pod keeps running until the new one has polled Kafka and taken over a pause of elections.
-  # This leaves time for two failed polls.
-  minReadySeconds: 60
+  # Two pods cannot use the same state file.
+  strategy: {type: Recreate}
   selector:
     matchLabels:
       app.kubernetes.io/name: "evenkeel"
@@ -265,11 +448,12 @@ spec:
       labels:
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.10.0"
+        app.kubernetes.io/version: "0.11.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.10.0
+        helm.sh/chart: evenkeel-0.11.0
         app.kubernetes.io/component: "all"
+        evenkeel/service: evenkeel-1
         evenkeel/shard: "1"
       annotations:
         # Replaces the pods if the configuration changes.
@@ -280,19 +464,20 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext: 
+        fsGroup: 65532
         runAsNonRoot: true
         seccompProfile:
           type: RuntimeDefault
       terminationGracePeriodSeconds: 30
       containers:
         - name: evenkeel
-          image: "registry.example.org/evenkeel:0.10.0"
+          image: "registry.example.org/evenkeel:0.11.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: EVENKEEL_CONFIG
               value: /etc/evenkeel/config/evenkeel.yml
-            - {name: EVENKEEL_STATE_EPHEMERAL_DIR, value: /var/lib/evenkeel}
             - {name: EVENKEEL_STATE_SHARE, value: "true"}
+            - {name: EVENKEEL_WEB_EXTERNAL_URL, value: "http://evenkeel-1.monitoring.svc:9308"}
           resources: 
             limits:
               memory: 384Mi
@@ -330,7 +515,108 @@ spec:
         - name: config
           configMap: {name: "evenkeel"}
         - name: state
-          emptyDir: {sizeLimit: "1Gi"}
+          persistentVolumeClaim: {claimName: "evenkeel-1-state"}
+---
+# Source: evenkeel/templates/deployment.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: "evenkeel-1-replica1"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.11.0
+    app.kubernetes.io/component: "all"
+spec:
+  replicas: 1
+  revisionHistoryLimit: 3
+  # Two pods cannot use the same state file.
+  strategy: {type: Recreate}
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: "evenkeel"
+      app.kubernetes.io/instance: "evenkeel"
+      app.kubernetes.io/component: "all"
+      evenkeel/replica: "1"
+      evenkeel/service: evenkeel-1
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: "evenkeel"
+        app.kubernetes.io/instance: "evenkeel"
+        app.kubernetes.io/version: "0.11.0"
+        app.kubernetes.io/part-of: evenkeel
+        app.kubernetes.io/managed-by: Helm
+        helm.sh/chart: evenkeel-0.11.0
+        app.kubernetes.io/component: "all"
+        evenkeel/replica: "1"
+        evenkeel/service: evenkeel-1
+      annotations:
+        # Replaces the pods if the configuration changes.
+        checksum/config: bc692cfd9874bb3cf03332318ce409cf8b899132373823bedaea46eaa0f63003
+    spec:
+      serviceAccountName: "evenkeel"
+      # evenkeel does not use the API of Kubernetes. The token for an IAM role is another volume.
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext: 
+        fsGroup: 65532
+        runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
+      terminationGracePeriodSeconds: 30
+      containers:
+        - name: evenkeel
+          image: "registry.example.org/evenkeel:0.11.0"
+          imagePullPolicy: IfNotPresent
+          env:
+            - name: EVENKEEL_CONFIG
+              value: /etc/evenkeel/config/evenkeel.yml
+            - {name: EVENKEEL_STATE_SHARE, value: "true"}
+            - {name: EVENKEEL_WEB_EXTERNAL_URL, value: "http://evenkeel-1.monitoring.svc:9308"}
+          resources: 
+            limits:
+              memory: 384Mi
+            requests:
+              cpu: 50m
+              memory: 96Mi
+          securityContext: 
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          args: 
+            - --web.listen-address=:9308
+            - --shard=1/2
+            - --log.level=info
+            - --log.format=logfmt
+          ports:
+            - {name: http, containerPort: 9308, protocol: TCP}
+          livenessProbe:
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          # Not /-/ready: it fails until every cluster has been reached. A pod that starts during
+          # an outage must serve its metrics and status page, too.
+          readinessProbe:
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
+            periodSeconds: 5
+            timeoutSeconds: 3
+          volumeMounts: 
+            - {name: config, mountPath: /etc/evenkeel/config, readOnly: true}
+            - {name: state, mountPath: /var/lib/evenkeel}
+      volumes: 
+        - name: config
+          configMap: {name: "evenkeel"}
+        - name: state
+          persistentVolumeClaim: {claimName: "evenkeel-1-replica-1-state"}
+
 ---
 # Source: evenkeel/templates/prometheusrule.yaml
 apiVersion: monitoring.coreos.com/v1
@@ -341,10 +627,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
 spec:
   # evenkeel decides when an alert fires. To change a delay, threshold, severity or label, set
   # alerts.overrides.NAME in its configuration. Only annotations, templates and EvenkeelAbsent need new rules.
@@ -352,18 +638,52 @@ spec:
   # Alerts keep the labels of the target. If replicas differ in more than instance and pod, drop these
   # labels with alert_relabel_configs. Some rules wait while another instance disagrees.
   #
+  # The recording rule keeps a firing alert while evenkeel is down, or has lost its state.
+  #
   # Annotations share no variables, so each one finds its text in three steps: $key selects the alert,
   # $texts keeps the replicas that fire it, and topk takes the current text, or else the last one.
   groups:
   - name: "evenkeel"
     rules:
+    - expr: |-
+        (
+          # The cluster is absent, or the shard that may have the group or topic.
+          ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, kafka_cluster_id) ALERTS{alertname="EvenkeelAbsent"}
+          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster) ALERTS{alertname="EvenkeelAbsent",kafka_cluster_id=""}
+        )
+        unless on (kafka_cluster, cluster, kafka_cluster_id) evenkeel_tracking_start_timestamp_seconds{shard=""}
+        unless on (kafka_cluster, cluster, kafka_cluster_id, consumergroup, topic) evenkeel_tracking_start_timestamp_seconds{shard="0"}
+        # One replica fires the alert, and a new one is waiting for its delay.
+        or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) kafka_alert_firing
+          and on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) (kafka_problem_start_timestamp_seconds unless on (instance, alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) kafka_alert_firing)
+        or (
+          # The problem is waiting for its delay again.
+          ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) kafka_problem_start_timestamp_seconds
+          # A later failure has become a part of the alert that it stood for.
+          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, failure) (
+            label_replace(ALERTS_FOR_STATE{alertname="KafkaNewFailure"}, "alert", "$1", "failure", "([A-Za-z]+):.*") and on (kafka_cluster, cluster, alert) kafka_problem_start_timestamp_seconds
+          )
+          # The cluster or the group cannot be read.
+          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, kafka_cluster_id) kafka_problem_start_timestamp_seconds{alert=~"KafkaClusterUnreachable|ZooKeeperQuorumLost|KafkaStatusUnknown|KafkaNoController"}
+          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster) (kafka_problem_start_timestamp_seconds{alert=~"KafkaClusterUnreachable|ZooKeeperQuorumLost|KafkaStatusUnknown|KafkaNoController"} and on (instance, kafka_cluster, cluster) evenkeel_cluster_known == 0)
+          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, component) label_replace(evenkeel_collector_success{collector="lag"} == 0, "component", "consumers", "", "")
+            unless on (kafka_cluster, cluster, consumergroup) kafka_consumergroup_status{status!="unknown"} == 1
+          # A group that stopped long ago looks unused.
+          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, consumergroup) kafka_consumergroup_lag_ignored{reason=~"unused|undecided"}
+            unless ALERTS_FOR_STATE{alertname="KafkaConsumerGroupLostMessages"}
+        )
+        # These cases do not apply if an instance was already tracking the alerts when this one fired.
+        unless ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} >= on (kafka_cluster, cluster, kafka_cluster_id) group_left ()
+          max by (kafka_cluster, cluster, kafka_cluster_id) (min by (kafka_cluster, cluster, kafka_cluster_id, shard) (evenkeel_tracking_start_timestamp_seconds))
+      record: evenkeel:alerts_unconfirmed
     - alert: KafkaMetadataLost
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMetadataLost"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaMetadataLost"}
       keep_firing_for: 5m
       annotations:
         <<: &diagnosis1
           description: |-
-            {{ $key := "fallback_for=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
+            {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
             {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
             {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
               {{ $text := label "explanation" . -}}
@@ -377,22 +697,23 @@ spec:
             {{ else }}For the diagnosis, see the status page or run evenkeel check.
             {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
           problem_url: |-
-            {{ $key := "fallback_for=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
+            {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
             {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
             {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
               {{ label "problem_url" . }}{{ end }}
           runbook_url: |-
             {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
-            {{ $key := "fallback_for=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
+            {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
             {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
             {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
               {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
           summary: |-
-            {{ $key := "fallback_for=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
+            {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
             {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
             {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
               {{ label "summary" . }}
-            {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+            {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
+            {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
     - alert: KafkaClusterUnreachable
       expr: |-
         min without (instance, pod) (kafka_alert_firing{alert="KafkaClusterUnreachable"})
@@ -401,7 +722,7 @@ spec:
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaClusterUnreachable"}
           unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        )
+        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaClusterUnreachable"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
@@ -413,7 +734,7 @@ spec:
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="ZooKeeperQuorumLost"}
           unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        )
+        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="ZooKeeperQuorumLost"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
@@ -425,17 +746,19 @@ spec:
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaStatusUnknown"}
           unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        )
+        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaStatusUnknown"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaOfflinePartitions
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaOfflinePartitions"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaOfflinePartitions"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaUnderMinISR
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderMinISR"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUnderMinISR"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
@@ -447,42 +770,55 @@ spec:
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaNoController"}
           unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        )
+        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaNoController"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaMetadataOutdated
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMetadataOutdated"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaMetadataOutdated"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaUncleanElection
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElection"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUncleanElection"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaManyBrokersDown
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaManyBrokersDown"})
+      expr: |-
+        min without (instance, pod) (kafka_alert_firing{alert="KafkaManyBrokersDown"})
+        unless on (kafka_cluster, cluster) (
+          (kafka_broker_up == 1 and on (kafka_cluster, cluster, broker) kafka_broker_up == 0 or kafka_problem_start_timestamp_seconds{alert="KafkaManyBrokersDown"})
+          and on (instance, kafka_cluster) kafka_cluster_health
+          unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaManyBrokersDown"}
+          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaManyBrokersDown"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: ZooKeeperMultipleLeaders
       expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperMultipleLeaders"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="ZooKeeperMultipleLeaders"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaNewFailure
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaNewFailure"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaNewFailure"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaClusterReplaced
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaClusterReplaced"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaClusterReplaced"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaBrokerDown
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerDown"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerDown"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
@@ -494,69 +830,81 @@ spec:
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster, broker) kafka_alert_firing{alert="KafkaBrokerUnreachable"}
           unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        )
+        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerUnreachable"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaBrokerAcceptsNothing
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerAcceptsNothing"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerAcceptsNothing"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaBrokerNotReady
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerNotReady"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerNotReady"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaLogDirOffline
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLogDirOffline"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaLogDirOffline"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaDiskFilling
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaDiskFilling"})
-      keep_firing_for: 5m
-      annotations:
-        <<: *diagnosis1
-    - alert: KafkaUnderReplicated
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderReplicated"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaDiskFilling"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
   - name: "evenkeel-2"
     rules:
+    - alert: KafkaUnderReplicated
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderReplicated"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUnderReplicated"}
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
     - alert: KafkaBrokerSlow
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerSlow"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerSlow"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaWritesSlow
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaWritesSlow"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaWritesSlow"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaISRFlapping
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaISRFlapping"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaISRFlapping"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaBrokerFlapping
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerFlapping"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerFlapping"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaControllerFlapping
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaControllerFlapping"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaControllerFlapping"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaLeadershipImbalanced
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLeadershipImbalanced"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaLeadershipImbalanced"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaQuorumAtRisk
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaQuorumAtRisk"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaQuorumAtRisk"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
@@ -568,100 +916,117 @@ spec:
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="ZooKeeperQuorumAtRisk"}
           unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        )
+        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="ZooKeeperQuorumAtRisk"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaCertificateExpiring
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaCertificateExpiring"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaCertificateExpiring"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: ZooKeeperSlow
-      expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperSlow"})
+      expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperSlow"}) or
+        on (cluster, kafka_cluster, kafka_cluster_id, failure, zk_server) evenkeel:alerts_unconfirmed{alertname="ZooKeeperSlow"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaMigrationStalled
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMigrationStalled"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaMigrationStalled"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaConsumerGroupLostMessages
       expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLostMessages"},
-        "owner", "$1", "kafka_owner", "(.+)"))
+        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
+        failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaConsumerGroupLostMessages"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaConsumerGroupWillLoseMessages
       expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupWillLoseMessages"},
-        "owner", "$1", "kafka_owner", "(.+)"))
+        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
+        failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaConsumerGroupWillLoseMessages"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaConsumerGroupLagging
       expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLagging"},
-        "owner", "$1", "kafka_owner", "(.+)"))
+        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
+        failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaConsumerGroupLagging"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaGroupMembersMissing
       expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaGroupMembersMissing"},
-        "owner", "$1", "kafka_owner", "(.+)"))
+        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
+        failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaGroupMembersMissing"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaTopicSilent
       expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaTopicSilent"},
-        "owner", "$1", "kafka_owner", "(.+)"))
+        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
+        failure, topic) evenkeel:alerts_unconfirmed{alertname="KafkaTopicSilent"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaTopicUnexpectedMessages
       expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaTopicUnexpectedMessages"},
-        "owner", "$1", "kafka_owner", "(.+)"))
+        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
+        failure, topic) evenkeel:alerts_unconfirmed{alertname="KafkaTopicUnexpectedMessages"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaBrokerLossRisk
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerLossRisk"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerLossRisk"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaRackLossRisk
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaRackLossRisk"})
-      keep_firing_for: 5m
-      annotations:
-        <<: *diagnosis1
-    - alert: KafkaUncleanElectionRisk
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElectionRisk"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaRackLossRisk"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
   - name: "evenkeel-3"
     rules:
+    - alert: KafkaUncleanElectionRisk
+      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElectionRisk"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUncleanElectionRisk"}
+      keep_firing_for: 5m
+      annotations:
+        <<: *diagnosis1
     - alert: KafkaLeftoverThrottleRisk
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLeftoverThrottleRisk"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaLeftoverThrottleRisk"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaStalledReassignmentRisk
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaStalledReassignmentRisk"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaStalledReassignmentRisk"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaHangingTransactionRisk
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaHangingTransactionRisk"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaHangingTransactionRisk"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: KafkaInternalTopicRisk
       expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaInternalTopicRisk"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaInternalTopicRisk"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: EvenkeelElectionFailed
       expr: min without (instance, pod) (kafka_alert_firing{alert="EvenkeelElectionFailed"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="EvenkeelElectionFailed"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
@@ -669,16 +1034,17 @@ spec:
       expr: |-
         min without (instance, pod) (kafka_alert_firing{alert="EvenkeelCollectorFailing"})
         unless on (kafka_cluster, cluster, collector) (
-          (evenkeel_collector_success == 1 unless on (kafka_cluster, cluster) evenkeel_shards or kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing",fallback_for=""})
+          (evenkeel_collector_success == 1 unless on (kafka_cluster, cluster) evenkeel_shards or kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster, collector) kafka_alert_firing{alert="EvenkeelCollectorFailing"}
           unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        )
+        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure, collector) evenkeel:alerts_unconfirmed{alertname="EvenkeelCollectorFailing"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
     - alert: EvenkeelDegraded
       expr: min without (instance, pod) (kafka_alert_firing{alert="EvenkeelDegraded"})
+        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="EvenkeelDegraded"}
       keep_firing_for: 5m
       annotations:
         <<: *diagnosis1
@@ -695,19 +1061,18 @@ spec:
               unless on (cluster, kafka_cluster_id) count_over_time(
                 (count by (cluster, kafka_cluster_id) (group by (cluster, kafka_cluster_id, kafka_cluster) (evenkeel_cluster_known)) > 1)[1d:1m]
               ) > 15
+              # An instance that never reached the cluster does not count beside one that did.
+              or last_over_time(evenkeel_cluster_known[1d]) == 0 and on (kafka_cluster, cluster) last_over_time(evenkeel_cluster_known[1d]) == 1
             )
           ) unless on (kafka_cluster, cluster) time() - evenkeel_poll_timestamp_seconds <= 120
           # Polls keep failing, or a shard is gone.
           or min by (kafka_cluster, cluster) (increase(evenkeel_poll_failures_total[10m])) > 4
           or count by (kafka_cluster, cluster) (count by (kafka_cluster, cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster, cluster) (evenkeel_shards)
         )
-        # All working replicas of a cluster or shard are too old.
-        or group without (instance, pod) (evenkeel_poll_timestamp_seconds unless kafka_alerts) unless on (kafka_cluster, cluster) (
-          kafka_alerts and time() - evenkeel_poll_timestamp_seconds <= 120
-          unless on (kafka_cluster, cluster) (
-            evenkeel_shard_info unless on (kafka_cluster, cluster, shard) kafka_cluster_health
-            or count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1))
         # Alerts were not stored.
+        or label_replace(group without (instance, pod) (
+          time() - evenkeel_poll_timestamp_seconds <= 120 unless kafka_alerts
+        ), "dropped", "kafka_alerts", "", "")
         or label_replace(group without (instance, pod) (
           kafka_alerts > 0 unless on (instance, kafka_cluster, cluster)
           count by (instance, kafka_cluster, cluster) (kafka_alert_firing) >= sum by (instance, kafka_cluster, cluster) (kafka_alerts)
@@ -718,6 +1083,11 @@ spec:
             unless on (job, instance, cluster) evenkeel_cluster_known
             unless on (address) evenkeel_cluster_known == 0
           ) unless on (kafka_cluster_id) evenkeel_cluster_known and on (kafka_cluster, cluster) evenkeel_cluster_known
+        # After that day, the alert stays while a target of its job is down.
+        or on (kafka_cluster, cluster, kafka_cluster_id) group without (alertname, alertstate) (
+          ALERTS{alertname="EvenkeelAbsent",kafka_cluster!="",kafka_cluster_id=""} unless on (kafka_cluster, cluster) last_over_time(evenkeel_poll_failures_total[23h])
+          or ALERTS{alertname="EvenkeelAbsent",kafka_cluster_id!=""} unless on (kafka_cluster_id) last_over_time(evenkeel_cluster_known[23h])
+        ) and on (job, cluster) up == 0
         or on () absent(evenkeel_build_info)
       for: 2m
       keep_firing_for: 5m
@@ -726,13 +1096,16 @@ spec:
         namespace: monitoring
         severity: critical
       annotations:
-        description: '{{ with $labels.dropped }}Alerts are firing, but a series limit or an
-          allow-list drops {{ . }}.{{ else }}Prometheus has no current metrics from evenkeel
-          or one of its shards, or evenkeel is too old for these rules. Other alerts cannot
-          fire.{{ end }}'
+        description: '{{ with $labels.dropped }}A series limit or an allow-list drops {{ .
+          }}.{{ else }}Prometheus has no current metrics from evenkeel or one of its shards.{{
+          end }} Other alerts cannot fire.'
         runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelAbsent.md
-        summary: '{{ if $labels.kafka_cluster }}Cluster {{ $labels.kafka_cluster }} is{{ else
-          }}Kafka clusters are{{ end }} not being monitored'
+        <<: &diagnosis2
+          summary: '{{ if $labels.kafka_cluster }}Cluster {{ $labels.kafka_cluster }} is{{ else
+            }}Kafka clusters are{{ end }} not being monitored{{ with $labels.cluster }} ({{
+            . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, last_over_time(evenkeel_cluster_known{kafka_cluster_id=%q}[1d]))`
+            . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}'
+
 ---
 # Source: evenkeel/templates/monitor.yaml
 apiVersion: monitoring.coreos.com/v1
@@ -743,10 +1116,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
 spec:
   jobLabel: app.kubernetes.io/name
   namespaceSelector: {matchNames: ["monitoring"]}
@@ -791,8 +1164,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: evenkeel
     app.kubernetes.io/part-of: evenkeel
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: evenkeel-0.11.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -803,13 +1176,14 @@ spec:
   automountServiceAccountToken: false
   enableServiceLinks: false
   securityContext: 
+    fsGroup: 65532
     runAsNonRoot: true
     seccompProfile:
       type: RuntimeDefault
   containers:
     - name: check
       args: [check]
-      image: "registry.example.org/evenkeel:0.10.0"
+      image: "registry.example.org/evenkeel:0.11.0"
       imagePullPolicy: IfNotPresent
       env:
         - name: EVENKEEL_CONFIG
@@ -834,3 +1208,4 @@ spec:
       configMap: {name: "evenkeel"}
     - name: state
       emptyDir: {sizeLimit: "1Gi"}
+

@@ -36,7 +36,7 @@ metrics:
 
 web:
   enableLifecycle: false        # allow POST /-/reload and, with users, /-/rebalance/...
-  enableAdminAPI: false         # allow [commands](../../../docs/planned-work.md#on-kubernetes) such as maintenance and elect with --url; needs users in web.config
+  enableAdminAPI: false         # allow [commands](../../../docs/reference/kubernetes.md#restart-script) such as maintenance and elect with --url; needs users in web.config
   adminUsers: []                # the users who may make changes; default: all, including the one that Prometheus scrapes with
   config:
     secret: ""                  # an existing Secret with a [web configuration](https://github.com/prometheus/exporter-toolkit/blob/master/docs/web-configuration.md)
@@ -48,9 +48,9 @@ logFormat: logfmt               # logfmt, json
 extraArgs: []                   # more [flags](../../../docs/reference/configuration.md#flags)
 
 persistence:
-  enabled: false                # recommended: give each replica a volume for its [state](#state)
+  enabled: true                 # give each replica a volume for its [state](#state)
   size: 1Gi
-  storageClass: ""              # default: the default of the Kubernetes cluster
+  storageClass: ""              # required if the Kubernetes cluster has no default StorageClass
   accessModes: [ReadWriteOnce]
   existingClaim: ""             # an existing PersistentVolumeClaim for the first replica; not with several shards or per-cluster Deployments
 
@@ -70,7 +70,7 @@ service:
   annotations: {}
   labels: {}
 
-# Links in alerts and dashboards use the first host, unless you set config.web.external_url.
+# Links in alerts and dashboards use the first host, or else the Service, unless you set config.web.external_url.
 # Set it if TLS ends at a load balancer: links start with http:// unless tls covers the host
 ingress:
   enabled: false                # not with several shards or per-cluster Deployments
@@ -100,7 +100,6 @@ podMonitor:
 # Alerts for the Prometheus operator. Change them in config.alerts.overrides
 prometheusRule:
   enabled: false                # with several releases, enable it in one of them
-  short: false                  # recommended: the [short rules](#alerts); with several releases, set it in all of them
   namespace: ""                 # default: the namespace of the release
   labels: {}                    # such as release: kube-prometheus-stack
 

@@ -1,6 +1,6 @@
-# The short rules, for shards with replicas.
+# The rules, for shards with replicas.
 image: {repository: registry.example.org/evenkeel}
 shards: 2
 replicaCount: 2
 serviceMonitor: {enabled: true, metricRelabelings: [{action: labeldrop, regex: endpoint}]}
-prometheusRule: {enabled: true, short: true}
+prometheusRule: {enabled: true}

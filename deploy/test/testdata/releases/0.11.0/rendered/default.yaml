@@ -8,11 +8,12 @@ metadata:
   labels: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
 automountServiceAccountToken: false
+
 ---
 # Source: evenkeel/templates/config.yaml
 apiVersion: v1
@@ -23,10 +24,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "all"
 data:
   evenkeel.yml: |
@@ -39,6 +40,28 @@ data:
         - kafka:9092
       name: default
     state_file: /var/lib/evenkeel/state.json
+
+---
+# Source: evenkeel/templates/persistentvolumeclaim.yaml
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: "evenkeel-state"
+  namespace: "monitoring"
+  labels:
+    app.kubernetes.io/name: "evenkeel"
+    app.kubernetes.io/instance: "evenkeel"
+    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/part-of: evenkeel
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: evenkeel-0.11.0
+    app.kubernetes.io/component: "all"
+spec:
+  accessModes: 
+    - ReadWriteOnce
+  resources:
+    requests: {storage: "1Gi"}
+
 ---
 # Source: evenkeel/templates/service.yaml
 apiVersion: v1
@@ -49,20 +72,21 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "all"
 spec:
   type: ClusterIP
-  selector:
+  selector: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
     app.kubernetes.io/component: "all"
     evenkeel/shard: "0"
   ports:
     - {name: http, port: 9308, targetPort: http, protocol: TCP}
+
 ---
 # Source: evenkeel/templates/deployment.yaml
 apiVersion: apps/v1
@@ -73,18 +97,16 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "all"
 spec:
   replicas: 1
   revisionHistoryLimit: 3
-  strategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}
-  # The old pod keeps running until the new one has polled Kafka and taken over a pause of elections.
-  # This leaves time for two failed polls.
-  minReadySeconds: 60
+  # Two pods cannot use the same state file.
+  strategy: {type: Recreate}
   selector:
     matchLabels:
       app.kubernetes.io/name: "evenkeel"
@@ -96,11 +118,12 @@ spec:
       labels:
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.10.0"
+        app.kubernetes.io/version: "0.11.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.10.0
+        helm.sh/chart: evenkeel-0.11.0
         app.kubernetes.io/component: "all"
+        evenkeel/service: evenkeel
         evenkeel/shard: "0"
       annotations:
         # Replaces the pods if the configuration changes.
@@ -111,18 +134,19 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext: 
+        fsGroup: 65532
         runAsNonRoot: true
         seccompProfile:
           type: RuntimeDefault
       terminationGracePeriodSeconds: 30
       containers:
         - name: evenkeel
-          image: "registry.example.org/evenkeel:0.10.0"
+          image: "registry.example.org/evenkeel:0.11.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: EVENKEEL_CONFIG
               value: /etc/evenkeel/config/evenkeel.yml
-            - {name: EVENKEEL_STATE_EPHEMERAL_DIR, value: /var/lib/evenkeel}
+            - {name: EVENKEEL_WEB_EXTERNAL_URL, value: "http://evenkeel.monitoring.svc:9308"}
           resources: 
             limits:
               memory: 384Mi
@@ -159,7 +183,7 @@ spec:
         - name: config
           configMap: {name: "evenkeel"}
         - name: state
-          emptyDir: {sizeLimit: "1Gi"}
+          persistentVolumeClaim: {claimName: "evenkeel-state"}
 ---
 # Source: evenkeel/templates/test.yaml
 apiVersion: v1
@@ -172,8 +196,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: evenkeel
     app.kubernetes.io/part-of: evenkeel
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: evenkeel-0.11.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -184,13 +208,14 @@ spec:
   automountServiceAccountToken: false
   enableServiceLinks: false
   securityContext: 
+    fsGroup: 65532
     runAsNonRoot: true
     seccompProfile:
       type: RuntimeDefault
   containers:
     - name: check
       args: [check]
-      image: "registry.example.org/evenkeel:0.10.0"
+      image: "registry.example.org/evenkeel:0.11.0"
       imagePullPolicy: IfNotPresent
       env:
         - name: EVENKEEL_CONFIG
@@ -215,3 +240,4 @@ spec:
       configMap: {name: "evenkeel"}
     - name: state
       emptyDir: {sizeLimit: "1Gi"}
+

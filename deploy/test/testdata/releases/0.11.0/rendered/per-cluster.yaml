@@ -8,11 +8,12 @@ metadata:
   labels: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
 automountServiceAccountToken: false
+
 ---
 # Source: evenkeel/templates/config.yaml
 apiVersion: v1
@@ -23,10 +24,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "prod-eu"
 data:
   evenkeel.yml: |
@@ -51,10 +52,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "prod-us"
 data:
   evenkeel.yml: |
@@ -67,6 +68,7 @@ data:
         - k2:9092
       name: prod.us
     state_file: /var/lib/evenkeel/state.json
+
 ---
 # Source: evenkeel/templates/persistentvolumeclaim.yaml
 apiVersion: v1
@@ -77,10 +79,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "prod-eu"
 spec:
   accessModes: 
@@ -98,10 +100,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "prod-eu"
 spec:
   accessModes: 
@@ -119,10 +121,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "prod-us"
 spec:
   accessModes: 
@@ -140,10 +142,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "prod-us"
 spec:
   accessModes: 
@@ -151,6 +153,7 @@ spec:
   storageClassName: "fast"
   resources:
     requests: {storage: "1Gi"}
+
 ---
 # Source: evenkeel/templates/service.yaml
 apiVersion: v1
@@ -161,14 +164,14 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "prod-eu"
 spec:
   type: ClusterIP
-  selector:
+  selector: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
     app.kubernetes.io/component: "prod-eu"
@@ -185,14 +188,14 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "prod-eu"
 spec:
   type: ClusterIP
-  selector:
+  selector: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
     app.kubernetes.io/component: "prod-eu"
@@ -209,14 +212,14 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "prod-us"
 spec:
   type: ClusterIP
-  selector:
+  selector: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
     app.kubernetes.io/component: "prod-us"
@@ -233,20 +236,21 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "prod-us"
 spec:
   type: ClusterIP
-  selector:
+  selector: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
     app.kubernetes.io/component: "prod-us"
     evenkeel/shard: "1"
   ports:
     - {name: http, port: 9308, targetPort: http, protocol: TCP}
+
 ---
 # Source: evenkeel/templates/deployment.yaml
 apiVersion: apps/v1
@@ -257,10 +261,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "prod-eu"
 spec:
   replicas: 1
@@ -278,11 +282,12 @@ spec:
       labels:
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.10.0"
+        app.kubernetes.io/version: "0.11.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.10.0
+        helm.sh/chart: evenkeel-0.11.0
         app.kubernetes.io/component: "prod-eu"
+        evenkeel/service: evenkeel-prod-eu-0
         evenkeel/shard: "0"
       annotations:
         # Replaces the pods if the configuration changes.
@@ -300,11 +305,12 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: evenkeel
-          image: "registry.example.org/evenkeel:0.10.0"
+          image: "registry.example.org/evenkeel:0.11.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: EVENKEEL_CONFIG
               value: /etc/evenkeel/config/evenkeel.yml
+            - {name: EVENKEEL_WEB_EXTERNAL_URL, value: "http://evenkeel-prod-eu-0.monitoring.svc:9308"}
           resources: 
             limits:
               memory: 384Mi
@@ -353,10 +359,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "prod-eu"
 spec:
   replicas: 1
@@ -374,11 +380,12 @@ spec:
       labels:
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.10.0"
+        app.kubernetes.io/version: "0.11.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.10.0
+        helm.sh/chart: evenkeel-0.11.0
         app.kubernetes.io/component: "prod-eu"
+        evenkeel/service: evenkeel-prod-eu-1
         evenkeel/shard: "1"
       annotations:
         # Replaces the pods if the configuration changes.
@@ -396,11 +403,12 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: evenkeel
-          image: "registry.example.org/evenkeel:0.10.0"
+          image: "registry.example.org/evenkeel:0.11.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: EVENKEEL_CONFIG
               value: /etc/evenkeel/config/evenkeel.yml
+            - {name: EVENKEEL_WEB_EXTERNAL_URL, value: "http://evenkeel-prod-eu-1.monitoring.svc:9308"}
           resources: 
             limits:
               memory: 384Mi
@@ -449,10 +457,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "prod-us"
 spec:
   replicas: 1
@@ -470,11 +478,12 @@ spec:
       labels:
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.10.0"
+        app.kubernetes.io/version: "0.11.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.10.0
+        helm.sh/chart: evenkeel-0.11.0
         app.kubernetes.io/component: "prod-us"
+        evenkeel/service: evenkeel-prod-us-0
         evenkeel/shard: "0"
       annotations:
         # Replaces the pods if the configuration changes.
@@ -492,11 +501,12 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: evenkeel
-          image: "registry.example.org/evenkeel:0.10.0"
+          image: "registry.example.org/evenkeel:0.11.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: EVENKEEL_CONFIG
               value: /etc/evenkeel/config/evenkeel.yml
+            - {name: EVENKEEL_WEB_EXTERNAL_URL, value: "http://evenkeel-prod-us-0.monitoring.svc:9308"}
           resources: 
             limits:
               memory: 384Mi
@@ -545,10 +555,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.10.0
+    helm.sh/chart: evenkeel-0.11.0
     app.kubernetes.io/component: "prod-us"
 spec:
   replicas: 1
@@ -566,11 +576,12 @@ spec:
       labels:
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.10.0"
+        app.kubernetes.io/version: "0.11.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.10.0
+        helm.sh/chart: evenkeel-0.11.0
         app.kubernetes.io/component: "prod-us"
+        evenkeel/service: evenkeel-prod-us-1
         evenkeel/shard: "1"
       annotations:
         # Replaces the pods if the configuration changes.
@@ -588,11 +599,12 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: evenkeel
-          image: "registry.example.org/evenkeel:0.10.0"
+          image: "registry.example.org/evenkeel:0.11.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: EVENKEEL_CONFIG
               value: /etc/evenkeel/config/evenkeel.yml
+            - {name: EVENKEEL_WEB_EXTERNAL_URL, value: "http://evenkeel-prod-us-1.monitoring.svc:9308"}
           resources: 
             limits:
               memory: 384Mi
@@ -643,8 +655,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: evenkeel
     app.kubernetes.io/part-of: evenkeel
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: evenkeel-0.11.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -662,7 +674,7 @@ spec:
   containers:
     - name: check
       args: [check]
-      image: "registry.example.org/evenkeel:0.10.0"
+      image: "registry.example.org/evenkeel:0.11.0"
       imagePullPolicy: IfNotPresent
       env:
         - name: EVENKEEL_CONFIG
@@ -699,8 +711,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: evenkeel
     app.kubernetes.io/part-of: evenkeel
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: evenkeel-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: evenkeel-0.11.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
@@ -718,7 +730,7 @@ spec:
   containers:
     - name: check
       args: [check]
-      image: "registry.example.org/evenkeel:0.10.0"
+      image: "registry.example.org/evenkeel:0.11.0"
       imagePullPolicy: IfNotPresent
       env:
         - name: EVENKEEL_CONFIG
@@ -743,3 +755,4 @@ spec:
       configMap: {name: "evenkeel-prod-us"}
     - name: state
       emptyDir: {sizeLimit: "1Gi"}
+
