@@ -42,8 +42,8 @@ func (a Annotations) Map() map[string]string {
 	return texts
 }
 
-// detached returns annotations that no longer keep the problems of their poll in memory.
-func (a Annotations) detached() Annotations {
+// Detached returns annotations that no longer keep the problems of their poll in memory.
+func (a Annotations) Detached() Annotations {
 	if a.annotate == nil {
 		return a
 	}

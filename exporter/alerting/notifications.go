@@ -57,6 +57,7 @@ func (m *Manager) resolveOrphans(plan *activePlan) (orphans []ruler.Alert) {
 				if a.State == ruler.Firing {
 					a.State = ruler.Resolved
 					a.ResolvedAt = time.Now()
+					a.Annotations = a.Annotations.Detached()
 					orphans = append(orphans, a)
 				}
 			}
