@@ -150,7 +150,11 @@ func (t *throughput) observe(g *group, backlogs map[cluster.PartitionName]bool) 
 // measureLoads returns the loads by member ID, and the flows of all assigned partitions.
 func measureLoads(g *group, backlogs map[cluster.PartitionName]bool) (loads map[string]*load, flows []flow, isComplete bool) {
 	// Unlike the result of Owners, this map takes no allocation for a small group.
-	owners := map[cluster.PartitionName]*cluster.GroupClient{}
+	assigned := 0
+	for _, partitions := range g.Assigned {
+		assigned += len(partitions)
+	}
+	owners := make(map[cluster.PartitionName]*cluster.GroupClient, assigned)
 	for i := range slices.Backward(g.Clients) {
 		for name := range g.Clients[i].Partitions {
 			owners[name] = &g.Clients[i]

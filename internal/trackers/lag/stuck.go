@@ -69,26 +69,26 @@ func (h *history) recordPassedOver(g *group, stalled []cluster.PartitionName) {
 
 // oddOffsets contains the stalled or stopped partitions whose committed offset may explain that.
 type oddOffsets struct {
-	outOfRange []cluster.PartitionName
-	movedBack  []cluster.PartitionName
+	outOfRange cluster.Names
+	movedBack  cluster.Names
 }
 
 func (o *oddOffsets) add(name cluster.PartitionName, last point, s standstill) {
 	if last.committed < last.start {
-		o.outOfRange = append(o.outOfRange, name)
+		o.outOfRange.AddPartition(name)
 	}
 	if s.hasMovedBack {
-		o.movedBack = append(o.movedBack, name)
+		o.movedBack.AddPartition(name)
 	}
 }
 
 // describe adds the odd offsets to a reason.
 func (o *oddOffsets) describe(reason string) string {
-	if len(o.outOfRange) > 0 {
-		reason = humanize.JoinReasons(reason, "the committed offset is out of range in "+partitionNames(o.outOfRange).String()+", below the start of the log")
+	if o.outOfRange.Count > 0 {
+		reason = humanize.JoinReasons(reason, "the committed offset is out of range in "+o.outOfRange.String()+", below the start of the log")
 	}
-	if len(o.movedBack) > 0 {
-		reason = humanize.JoinReasons(reason, "the last commit moved the offset backwards in "+partitionNames(o.movedBack).String())
+	if o.movedBack.Count > 0 {
+		reason = humanize.JoinReasons(reason, "the last commit moved the offset backwards in "+o.movedBack.String())
 	}
 	return reason
 }
