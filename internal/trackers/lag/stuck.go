@@ -82,10 +82,10 @@ func (o *oddOffsets) add(name cluster.PartitionName, last point, s standstill) {
 	}
 }
 
-// describe adds the odd offsets to a reason.
-func (o *oddOffsets) describe(reason string) string {
+// describe returns the odd offsets as a reason, or "" if there are none.
+func (o *oddOffsets) describe() (reason string) {
 	if o.outOfRange.Count > 0 {
-		reason = humanize.JoinReasons(reason, "the committed offset is out of range in "+o.outOfRange.String()+", below the start of the log")
+		reason = "the committed offset is out of range in " + o.outOfRange.String() + ", below the start of the log"
 	}
 	if o.movedBack.Count > 0 {
 		reason = humanize.JoinReasons(reason, "the last commit moved the offset backwards in "+o.movedBack.String())

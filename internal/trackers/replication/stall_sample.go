@@ -112,7 +112,16 @@ func rankLinks(candidates []*candidate) (links rankedLinks) {
 }
 
 func candidatesByLeader(metadata *cluster.TopicMetadata, previous *cluster.Snapshot) map[int32][]*candidate {
-	byLeader := map[int32][]*candidate{}
+	led := map[int32]int{}
+	for _, p := range metadata.Partitions() {
+		if isReadable(p) {
+			led[p.Leader]++
+		}
+	}
+	byLeader := make(map[int32][]*candidate, len(led))
+	for leader, n := range led {
+		byLeader[leader] = make([]*candidate, 0, n)
+	}
 	before, _ := previous.Metadata.Get()
 	var topic, oldTopic *cluster.Topic
 	var lastWrite int64
