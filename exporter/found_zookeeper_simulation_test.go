@@ -3,17 +3,18 @@
 package exporter
 
 import (
+	"errors"
+	"io"
 	"path/filepath"
-	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/go-zookeeper/zk"
+
 	"github.com/evenkeel/evenkeel/alerts/alert"
-	"github.com/evenkeel/evenkeel/internal/blocked"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/restart"
 	"github.com/evenkeel/evenkeel/test/util/simulation"
 )
 
@@ -31,13 +32,6 @@ func (o *oneFlag) stopServers(indexes ...int) {
 			o.StopVoter(o.ZooKeeper.Voters[i])
 		}
 	})
-}
-
-func (o *oneFlag) wantAlerts(within time.Duration, names ...string) {
-	o.t.Helper()
-	if got := o.firesWithin(within); !slices.Equal(got, names) {
-		o.t.Errorf("got alerts %v, want %v; problems: %v", got, names, o.snapshot().Problems)
-	}
 }
 
 func TestFoundZooKeeperGetsNoRequestsWithoutQuorum(t *testing.T) {
@@ -73,85 +67,93 @@ func TestFoundZooKeeperFallsSilent(t *testing.T) {
 		if p := o.snapshot().Problem(cluster.KeyEnsemble); !p.Since.Equal(since) {
 			t.Errorf("the outage has ended in between: %v", p)
 		}
-		o.wantBlockedThreads(2)
+		o.wantBlockedThreads(0)
 		o.setZooKeeper(true)
 		time.Sleep(90 * time.Second)
 		o.wantHealthy("after the outage")
 	})
 }
 
-func TestLosingSightOfZooKeeperIsNoPage(t *testing.T) {
+// Each sidecar has its own state directory.
+func TestSidecarsBlockNoThreadOnceZooKeeperIsFound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := newFound(t)
-		o.watch(config.Shard{}, "")
-		o.change(func() { o.IsZooKeeperOutOfReach = true })
-		o.wantAlerts(20*time.Minute, alert.CollectorFailing.Name)
-		if doubt := cluster.ControllerDoubt(o.snapshot()); doubt != "" {
-			t.Errorf("got the doubt %q", doubt)
+		o.interval = time.Minute
+		for range 4 {
+			o.stateFile = filepath.Join(t.TempDir(), "state.json")
+			o.watch(config.Shard{}, "")
+			time.Sleep(time.Second)
 		}
-		o.stop()
 		o.setZooKeeper(false)
-		o.watch(config.Shard{}, "")
-		time.Sleep(time.Minute)
-		o.wantAlerts(12*time.Minute, alert.ZooKeeperQuorumLost.Name)
-		// The servers will not show the recovery, so evenkeel has to ask a broker again.
-		o.setZooKeeper(true)
-		time.Sleep(4 * time.Minute)
-		if p := o.snapshot().Problem(cluster.KeyEnsemble); p != nil {
-			t.Errorf("got %v after a broker has read ZooKeeper", p)
-		}
-		o.change(func() { o.IsZooKeeperOutOfReach = false })
-		time.Sleep(time.Minute)
-		o.wantHealthy("in sight again")
+		time.Sleep(20 * time.Minute)
+		o.wantBlockedThreads(0)
 	})
 }
 
-func TestFailedServerStaysWhileOutOfSight(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		o := newFound(t)
-		o.watch(config.Shard{}, "")
-		o.stopServers(0)
-		o.wantAlerts(10*time.Minute, alert.ZooKeeperQuorumAtRisk.Name)
-		o.change(func() { o.IsZooKeeperOutOfReach = true })
-		time.Sleep(time.Minute)
-		o.wantAlerts(time.Minute, alert.ZooKeeperQuorumAtRisk.Name)
-	})
-}
-
-// Brokers that hang while ZooKeeper works would otherwise get two more requests after each poll.
-func TestHealthyEnsembleFreesNoThread(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		o := newFound(t)
-		o.watch(config.Shard{}, "")
-		o.change(func() { o.Failures[simulation.DescribeConfigs] = simulation.Failure{Err: simulation.ErrHangs} })
-		time.Sleep(time.Minute)
-		since := o.snapshot().ZooKeeperCheck.WaitingSince
-		time.Sleep(12 * time.Minute)
-		if c := o.snapshot().ZooKeeperCheck; !c.IsLost || !c.WaitingSince.Equal(since) {
-			t.Errorf("got %+v, want a wait since %s", c, since)
-		}
-	})
-}
-
-func TestUnconfirmedServerIsOnlyANote(t *testing.T) {
+func TestServerThatIsDownAtTheStartCounts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := newFound(t)
 		o.stopServers(2)
+		if s := o.runCheck(); s.Problem(cluster.KeyEnsemble) == nil || len(s.Ensemble.Servers) != 3 {
+			t.Errorf("a command got %v", s.Problems)
+		}
 		o.watch(config.Shard{}, "")
-		o.wantAlerts(20 * time.Minute)
-		s := o.snapshot()
-		if note := s.Problem(zooKeeperNote); note == nil || note.Severity != cluster.SeverityInfo || len(s.Ensemble.Servers) != 2 {
-			t.Fatalf("got %v", s.Problems)
-		}
-		var impact restart.Impact
-		restart.AddServerImpact(s, &impact, nil, false)
-		if impact.Unknown == "" {
-			t.Error("a restart check counts on the servers that happen to be known")
-		}
+		o.wantAlerts(10*time.Minute, alert.ZooKeeperQuorumAtRisk.Name)
 		o.change(func() { o.StartVoter(o.ZooKeeper.Voters[2]) })
-		time.Sleep(time.Hour)
-		if s := o.snapshot(); len(s.Problems) > 0 || len(s.Ensemble.Servers) != 3 {
-			t.Errorf("got %v after the server has started", s.Problems)
+		time.Sleep(20 * time.Second)
+		if s := o.snapshot(); !s.Ensemble.Servers[2].Mode.Serving() {
+			t.Errorf("got %v after the server has started", s.Ensemble.Servers)
+		}
+	})
+}
+
+func TestSearchTriesAgainInTheNextPoll(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newFound(t)
+		o.Failures[simulation.DescribeConfigs] = simulation.Failure{Err: io.EOF}
+		o.watch(config.Shard{}, "")
+		if u := o.snapshot().UnseenZooKeeper; !errors.Is(u.Obstacle, io.EOF) {
+			t.Errorf("got the obstacle %v", u.Obstacle)
+		}
+		o.change(func() { clear(o.Failures) })
+		time.Sleep(o.interval + time.Second)
+		if o.snapshot().Ensemble == nil {
+			t.Error("ZooKeeper was not found")
+		}
+	})
+}
+
+func TestServerWithoutQuorumCountsUnconfirmed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newFound(t)
+		o.stopServers(0, 1)
+		if p := o.runCheck().Problem(cluster.KeyEnsemble); p == nil || p.Severity != cluster.SeverityCritical {
+			t.Errorf("a command got %v", p)
+		}
+		o.watch(config.Shard{}, "")
+		o.wantAlerts(10*time.Minute, alert.ZooKeeperQuorumLost.Name)
+		o.wantBlockedThreads(0)
+
+		// The silence of the last server does not end the outage.
+		o.stopServers(2)
+		time.Sleep(20 * time.Minute)
+		o.wantAlerts(time.Minute, alert.ZooKeeperQuorumLost.Name)
+		o.wantBlockedThreads(1)
+		o.setZooKeeper(true)
+		time.Sleep(time.Minute)
+		o.wantHealthy("after the outage")
+	})
+}
+
+func TestFoundZooKeeperBeginsToRequireALogin(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newFound(t)
+		o.watch(config.Shard{}, "")
+		o.change(func() { o.Failures[simulation.BrokerZnodes] = simulation.Failure{Err: zk.ErrNoAuth} })
+		o.wantAlerts(20 * time.Minute)
+		o.wantHealthy("without a login")
+		if u := o.snapshot().UnseenZooKeeper; u == nil || !errors.Is(u.Obstacle, zk.ErrNoAuth) {
+			t.Errorf("got %+v", u)
 		}
 	})
 }
@@ -164,24 +166,6 @@ func TestHiddenNoteTurnsOffTheSearch(t *testing.T) {
 		o.watch(config.Shard{}, "hide_zookeeper_note: true")
 		if e := o.snapshot().Ensemble; e != nil {
 			t.Errorf("got %v", e)
-		}
-	})
-}
-
-func TestCommandFindsZooKeeperAfterAnOutage(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		o := newFound(t)
-		var store blocked.Store
-		o.setZooKeeper(false)
-		for range 5 {
-			if s := o.runCommand(&store); s.Problem(cluster.KeyZooKeeperAccess) == nil {
-				t.Errorf("got %v", s.Problems)
-			}
-		}
-		o.wantBlockedThreads(2)
-		o.setZooKeeper(true)
-		if s := o.runCommand(&store); len(s.Problems) > 0 || cluster.ControllerDoubt(s) != "" {
-			t.Errorf("got %v after the outage", s.Problems)
 		}
 	})
 }

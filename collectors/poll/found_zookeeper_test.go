@@ -2,18 +2,25 @@ package poll
 
 import (
 	"context"
+	"errors"
 	"log/slog"
+	"net"
 	"reflect"
-	"slices"
 	"strings"
+	"sync"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/go-zookeeper/zk"
 
 	"github.com/evenkeel/evenkeel/collectors/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/zookeeper"
+	"github.com/evenkeel/evenkeel/test/util/clustertest"
 )
 
 func TestParseZooKeeperConnect(t *testing.T) {
@@ -74,62 +81,210 @@ func (b *connectingBrokers) Metadata(ctx context.Context, n kafka.Node) (*kafka.
 	return metadata, err
 }
 
-// namedServer holds the cluster ID that its host name says.
-type namedServer struct {
+// listedServers is a cluster with one flag, whose ZooKeeper servers answer as a test says.
+type listedServers struct {
+	*Poller
+	t       *testing.T
+	f       *fakeCluster
+	brokers *connectingBrokers
+
+	mu sync.Mutex
+	// answers contains the cluster ID or the error of each server. All others hold the cluster.
+	answers map[string]any
+	// attempts counts the sessions of the search by server.
+	attempts map[string]int
+	// sessionServers are those that the polls may read from.
+	sessionServers string
+}
+
+type listedServer struct {
 	registryOf
+	all     *listedServers
 	address string
 }
 
-func (s namedServer) ClusterID(context.Context) (string, error) {
-	id, _, _ := strings.Cut(s.address, ":")
-	return id, nil
+func (s listedServer) ClusterID(ctx context.Context) (string, error) {
+	s.all.mu.Lock()
+	s.all.attempts[s.address]++
+	answer := s.all.answers[s.address]
+	s.all.mu.Unlock()
+	if answer == context.DeadlineExceeded {
+		<-ctx.Done()
+	}
+	switch answer := answer.(type) {
+	case string:
+		return answer, nil
+	case error:
+		return "", answer
+	default:
+		return "own", nil
+	}
 }
 
-func TestOnlyServersOfTheClusterAreFound(t *testing.T) {
+func newListedServers(t *testing.T, connect string, saved cluster.FoundZooKeeper, answers map[string]any) *listedServers {
+	f := newKRaft()
+	f.identity.Mode = cluster.ModeZooKeeper
+	f.registry.Registrations = cluster.NewResult(f.metadata().Brokers)
+	l := &listedServers{t: t, f: f, brokers: &connectingBrokers{f, connect}, answers: answers, attempts: map[string]int{}}
+	cfg := testConfig(t)
+	cfg.ZooKeeper = nil
+	cfg.Kafka.Brokers = []string{"k0:9092"}
+	cfg.Kafka.SASL.Username = "user"
+	l.Poller = newPoller(cfg, analysis.Memory{FoundZooKeeper: saved}, nil, nil, l.brokers, slog.New(slog.DiscardHandler))
+	t.Cleanup(l.Close)
+	l.useZooKeeper(func(z config.ZooKeeper, sessionServers []string, _ cluster.KnownServers) ZooKeeperClients {
+		if z.TLS.Enabled || z.SASL.Username != "" || !reflect.ValueOf(z.Auth).IsZero() {
+			t.Errorf("got credentials in %+v", z)
+		}
+		if z.Discover {
+			l.sessionServers = strings.Join(sessionServers, ",")
+		}
+		return ZooKeeperClients{Ensemble: f, Session: listedServer{registryOf{f}, l, z.Servers[0]}, Close: func() {}}
+	}, cluster.KnownServers{})
+	return l
+}
+
+func (l *listedServers) answer(server string, answer any) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.answers[server] = answer
+}
+
+// wantMonitored polls at least once, and for some time.
+func (l *listedServers) wantMonitored(after time.Duration, want string) {
+	l.t.Helper()
+	l.poll(l.t)
+	for end := time.Now().Add(after); time.Now().Before(end); l.poll(l.t) {
+		time.Sleep(15 * time.Second)
+	}
+	if got := strings.Join(l.search.monitored(), ","); got != want || (l.LastEnsemble() != nil) != (want != "") {
+		l.t.Errorf("got the servers %q, want %q; the obstacle is %v", got, want, l.search.obstacle())
+	}
+}
+
+var errServerRefused = &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}
+
+func TestListedServersThatCount(t *testing.T) {
+	for name, test := range map[string]struct {
+		answers  map[string]any
+		want     string
+		obstacle error
+	}{
+		"one is down":                      {answers: map[string]any{"a:1": errServerRefused}, want: "a:1,b:1"},
+		"one is silent":                    {answers: map[string]any{"a:1": context.DeadlineExceeded}, want: "a:1,b:1"},
+		"one is foreign":                   {answers: map[string]any{"a:1": "other"}, want: "b:1"},
+		"one is empty":                     {answers: map[string]any{"a:1": ""}, want: "b:1"},
+		"no quorum":                        {answers: map[string]any{"a:1": context.DeadlineExceeded, "b:1": zookeeper.ErrNotServing}, want: "a:1,b:1"},
+		"all foreign":                      {answers: map[string]any{"a:1": errServerRefused, "b:1": "other"}, obstacle: cluster.ErrForeignServer},
+		"out of reach":                     {answers: map[string]any{"a:1": context.DeadlineExceeded, "b:1": errServerRefused}, obstacle: context.DeadlineExceeded},
+		"a replaced server beside a login": {answers: map[string]any{"a:1": zookeeper.ErrNotServing, "b:1": zk.ErrNoAuth}, obstacle: zk.ErrNoAuth},
+	} {
+		runInBubble(t, name, func(t *testing.T) {
+			l := newListedServers(t, "b:1,a:1", cluster.FoundZooKeeper{}, test.answers)
+			l.wantMonitored(0, test.want)
+			if u := l.last.Load().UnseenZooKeeper; test.obstacle != nil && !errors.Is(u.Obstacle, test.obstacle) {
+				t.Errorf("got the obstacle %v", u.Obstacle)
+			}
+			l.wantMonitored(10*time.Minute, test.want)
+		})
+	}
+}
+
+func TestSessionOnlyUsesConfirmedServers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f := newKRaft()
-		f.identity.Mode = cluster.ModeZooKeeper
-		brokers := &connectingBrokers{f, "other:1,own:1"}
-		cfg := testConfig(t)
-		cfg.ZooKeeper = nil
-		cfg.Kafka.Brokers = []string{"k0:9092"}
-		cfg.Kafka.SASL.Username = "user"
-		p := newPoller(cfg, analysis.Memory{}, nil, nil, brokers, slog.New(slog.DiscardHandler))
-		defer p.Close()
-		attempts := 0
-		p.useZooKeeper(func(z config.ZooKeeper, _ cluster.KnownServers) ZooKeeperClients {
-			if z.TLS.Enabled || z.SASL.Username != "" || !reflect.ValueOf(z.Auth).IsZero() {
-				t.Errorf("got credentials in %+v", z)
-			}
-			if slices.Contains(z.Servers, "other:1") {
-				attempts++
-			}
-			return ZooKeeperClients{Ensemble: f, Session: namedServer{registryOf{f}, z.Servers[0]}, Close: func() {}}
-		}, cluster.KnownServers{})
-		foundAfter := func(d time.Duration) string {
-			for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(time.Minute) {
-				p.poll(t)
-			}
-			return p.Save(analysis.Memory{}).FoundZooKeeper.Connect()
+		l := newListedServers(t, "a:1,b:1,c:1", cluster.FoundZooKeeper{}, map[string]any{"b:1": errServerRefused, "c:1": errServerRefused})
+		l.wantMonitored(0, "a:1,b:1,c:1")
+		clustertest.Equal(t, "session servers", l.sessionServers, "a:1")
+		l.answer("b:1", "other")
+		l.answer("c:1", nil)
+		l.wantMonitored(0, "a:1,c:1")
+		clustertest.Equal(t, "session servers", l.sessionServers, "a:1,c:1")
+	})
+}
+
+func TestForeignEnsembleWithoutQuorumDoesNotCount(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newListedServers(t, "a:1", cluster.FoundZooKeeper{}, map[string]any{"a:1": "other"})
+		l.wantMonitored(10*time.Minute, "")
+		clustertest.Equal(t, "sessions in ten minutes", l.attempts["a:1"], 11)
+		l.answer("a:1", zookeeper.ErrNotServing)
+		l.wantMonitored(10*time.Minute, "")
+		l.answer("a:1", nil)
+		l.wantMonitored(0, "a:1")
+	})
+}
+
+// The first poll after the outage must not read the data of an ensemble that has yet to show its cluster.
+func TestUnconfirmedEnsembleReturnsAsForeign(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newListedServers(t, "a:1", cluster.FoundZooKeeper{}, map[string]any{"a:1": zookeeper.ErrNotServing})
+		l.wantMonitored(time.Minute, "a:1")
+		l.answer("a:1", "other")
+		l.wantMonitored(0, "")
+		clustertest.Equal(t, "reads of the registry", len(l.f.calls("registry")), 0)
+	})
+}
+
+func TestPollsDoNotWaitForSilentServers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newListedServers(t, "a:1", cluster.FoundZooKeeper{}, map[string]any{"a:1": context.DeadlineExceeded})
+		l.wantMonitored(time.Minute, "")
+		if s := l.last.Load(); s.Finished.Sub(s.Started) > 0 {
+			t.Errorf("the poll took %s", s.Finished.Sub(s.Started))
 		}
-		if got := foundAfter(3 * time.Hour); got != "own:1" || attempts < 4 || attempts > 8 {
-			t.Errorf("found %q, and tried the other server %d times", got, attempts)
+		l.answer("a:1", nil)
+		l.wantMonitored(30*time.Second, "a:1")
+	})
+}
+
+// Release 0.11.0 has saved the servers without looking at the addresses.
+func TestBrokersBehindAProxyKeepTheirAddresses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newListedServers(t, "a:1", cluster.FoundZooKeeper{Servers: []string{"a:1"}}, map[string]any{})
+		registered, _ := l.f.registry.Registrations.Get()
+		for _, b := range registered {
+			b.Endpoints = []cluster.Endpoint{{Host: "behind", Port: 1}}
 		}
-		brokers.connect = "own:2"
-		if got := foundAfter(6 * time.Minute); got != "own:2" {
-			t.Errorf("found %q after the brokers have moved", got)
+		l.wantMonitored(0, "")
+		if err := l.search.obstacle(); !errors.Is(err, cluster.ErrOtherAddresses) {
+			t.Errorf("got the obstacle %v", err)
 		}
-		f.identity.Mode = cluster.ModeKRaft
-		if got := foundAfter(2 * time.Minute); got != "" {
-			t.Errorf("found %q after a migration", got)
+	})
+}
+
+func TestFoundZooKeeperKeepsTheListener(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newListedServers(t, "a:1", cluster.FoundZooKeeper{}, map[string]any{})
+		l.cfg.Kafka.Brokers = []string{"balancer:9092"}
+		registered, _ := l.f.registry.Registrations.Get()
+		want := hostPort(registered[0].Endpoints[0])
+		for _, b := range registered {
+			own := b.Endpoints[0]
+			own.Listener = "CLIENTS"
+			own.Protocol = l.cfg.Kafka.Protocol()
+			b.Endpoints = []cluster.Endpoint{{Listener: "INTERNAL", Protocol: own.Protocol, Host: "internal", Port: 1}, own}
 		}
-		f.identity.Mode = cluster.ModeZooKeeper
-		if got := foundAfter(2 * time.Minute); got != "own:2" {
-			t.Errorf("found %q after a rollback", got)
-		}
-		brokers.connect = "other:2"
-		if got := foundAfter(6 * time.Minute); got != "" || p.LastEnsemble() != nil {
-			t.Errorf("found %q after the brokers have moved out of reach", got)
-		}
+		l.wantMonitored(0, "a:1")
+		clustertest.Equal(t, "address", l.last.Load().Broker(0).Address, want)
+	})
+}
+
+func TestFoundZooKeeperFollowsTheBrokers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newListedServers(t, "a:1", cluster.FoundZooKeeper{}, map[string]any{"c:1": errServerRefused})
+		l.wantMonitored(0, "a:1")
+		l.brokers.connect = "b:1"
+		l.wantMonitored(6*time.Minute, "b:1")
+
+		// A migration, and its rollback.
+		l.f.identity.Mode = cluster.ModeKRaft
+		l.wantMonitored(time.Minute, "")
+		l.f.identity.Mode = cluster.ModeZooKeeper
+		l.wantMonitored(0, "b:1")
+
+		// The old servers stop as soon as the brokers have left them.
+		l.brokers.connect = "c:1"
+		l.f.fail["registry"] = errServerRefused
+		l.wantMonitored(0, "")
 	})
 }

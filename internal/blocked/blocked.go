@@ -3,8 +3,6 @@
 package blocked
 
 import (
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -26,38 +24,20 @@ const (
 
 // Requests contains the unanswered requests to the brokers of one cluster.
 type Requests struct {
-	ZooKeeper ZooKeeperReads `json:"zookeeper,omitzero"`
+	TopicConfigs TopicConfigs `json:"topic_configs,omitzero"`
 	// LogDirs contains the requests for disk usage by broker.
 	LogDirs map[int32]cluster.Unanswered `json:"log_dirs,omitempty"`
 }
 
-// ZooKeeperReads contains the requests that make a broker read ZooKeeper.
-type ZooKeeperReads struct {
-	// Waiting contains those that nothing shows to have ended, the oldest first.
-	Waiting []Read `json:"waiting,omitempty"`
-	// Suspect contains the requests that were waiting when ZooKeeper turned out to work, with that time. Their brokers
-	// have not read it since, and may be cut off from it.
-	Suspect []Read `json:"suspect,omitempty"`
-	// Metadata contains a hash of the last metadata during the wait, for each pair of a broker and a user.
+// TopicConfigs contains the requests that may be waiting for a ZooKeeper that evenkeel cannot see.
+type TopicConfigs struct {
+	// Brokers have got one each, the first of them at Since.
+	Brokers []int32   `json:"brokers"`
+	Since   time.Time `json:"since"`
+	// Metadata contains a hash of the cluster's metadata at that time, for each pair of a broker and a user.
 	Metadata map[uint32]uint64 `json:"metadata,omitempty"`
-	// SawOutage is true if the servers of a found ensemble have failed during the wait.
-	SawOutage bool `json:"saw_outage,omitempty"`
-}
-
-// Read is a request to a broker.
-type Read struct {
-	Broker int32     `json:"broker"`
-	At     time.Time `json:"at"`
-}
-
-// Clone returns a copy that shares no memory.
-func (z ZooKeeperReads) Clone() ZooKeeperReads {
-	z.Waiting = slices.Clone(z.Waiting)
-	z.Suspect = slices.Clone(z.Suspect)
-	z.Metadata = maps.Clone(z.Metadata)
-	return z
 }
 
 func (r Requests) isEmpty() bool {
-	return len(r.ZooKeeper.Waiting)+len(r.ZooKeeper.Suspect)+len(r.LogDirs) == 0
+	return len(r.TopicConfigs.Brokers)+len(r.LogDirs) == 0
 }

@@ -18,8 +18,8 @@ func storeAt(path string) *Store {
 // add counts a request, and returns how many there are.
 func add(s *Store, clusterID string) (n int) {
 	s.Update(clusterID, func(r *Requests) {
-		r.ZooKeeper.Waiting = append(r.ZooKeeper.Waiting, Read{})
-		n = len(r.ZooKeeper.Waiting)
+		r.TopicConfigs.Brokers = append(r.TopicConfigs.Brokers, 0)
+		n = len(r.TopicConfigs.Brokers)
 	})
 	return n
 }
@@ -50,7 +50,7 @@ func TestStoresShareAFile(t *testing.T) {
 }
 
 func TestDamagedFile(t *testing.T) {
-	const one = `{"a":{"zookeeper":{"waiting":[{"broker":1}]}}}`
+	const one = `{"a":{"topic_configs":{"brokers":[1]}}}`
 	for content, want := range map[string]int{"": 1, "null": 1, "\x00\x00": 1, one[:20]: 1, one + `]}}}`: 2} {
 		synctest.Test(t, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), FileName)

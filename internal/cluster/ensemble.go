@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 )
@@ -80,6 +79,12 @@ type Server struct {
 // ErrNoCluster is the error if ZooKeeper has none of Kafka's data.
 var ErrNoCluster = errors.New("no Kafka cluster is registered")
 
+// These errors say why a server in the brokers' zookeeper.connect is not monitored, although it has answered.
+var (
+	ErrForeignServer  = errors.New("the server holds another Kafka cluster, or none")
+	ErrOtherAddresses = errors.New("the brokers have registered other addresses or protocols than those that evenkeel uses")
+)
+
 // Epoch is the upper half of the zxid, and rises with each leader election. It is 0 if unknown.
 func (s *Server) Epoch() int64 { return int64(s.Zxid >> 32) }
 
@@ -104,8 +109,6 @@ type Ensemble struct {
 	Optional bool
 	// IsFound is true if the servers are those in a broker's zookeeper.connect, because none are configured.
 	IsFound bool
-	// Unconfirmed contains the further addresses in it, which have never shown the ID of the cluster.
-	Unconfirmed []string
 }
 
 // ServingVoters returns the number of serving leaders, followers and standalone servers that have
@@ -238,10 +241,6 @@ func (e *Ensemble) HasQuorum() (quorum, known bool) {
 	notServing := len(slices.DeleteFunc(slices.Clone(e.Servers), func(s Server) bool { return s.Mode != ModeNotServing && s.Mode != ModeReadOnly }))
 	shared := slices.ContainsFunc(e.Servers, func(s Server) bool { return s.Shared })
 	voters, _ := e.Voters()
-	// The brokers may know only some of the servers, and evenkeel may have reached even fewer.
-	if e.IsFound {
-		voters = cmp.Or(voters, max(len(e.Servers)+len(e.Unconfirmed), 3))
-	}
 	othersMayServe := !shared && len(e.Servers) < voters && voters-notServing > voters/2
 	return false, notServing > 0 && !othersMayServe && !e.Optional
 }

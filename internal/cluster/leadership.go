@@ -76,7 +76,7 @@ func IsLagTimeKnown(s *Snapshot, broker int32) bool {
 // ISRPropagation returns how long it takes until the metadata shows that a leader has changed an ISR.
 func ISRPropagation(s *Snapshot) time.Duration {
 	// The controllers of these releases learn of ISR changes late.
-	if !HasConfiguredZooKeeper(s) && s.IsOlderThan("2.7") {
+	if s.Ensemble == nil && s.IsOlderThan("2.7") {
 		return 10 * time.Second
 	}
 	return 3 * time.Second

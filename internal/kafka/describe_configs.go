@@ -28,9 +28,13 @@ func (c *Client) TopicConfigs(ctx context.Context, n Node, topics []string, sett
 	if len(topics) == 0 {
 		return nil, nil, nil
 	}
-	values, errs, err := describeConfigs(ctx, c.to(n, describeConfigsVersions), kmsg.ConfigResourceTypeTopic, topics, settings)
+	return describeTopicConfigs(ctx, c.to(n, describeConfigsVersions), topics, settings)
+}
+
+func describeTopicConfigs(ctx context.Context, to *requestor, topics, settings []string) (map[string]map[string]string, map[string]error, error) {
+	values, errs, err := describeConfigs(ctx, to, kmsg.ConfigResourceTypeTopic, topics, settings)
 	for topic, err := range errs {
-		errs[topic] = fmt.Errorf("%s: topic %s: %w", n, topic, err)
+		errs[topic] = fmt.Errorf("%s: topic %s: %w", to.node, topic, err)
 	}
 	return values, errs, err
 }

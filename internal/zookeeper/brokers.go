@@ -72,20 +72,21 @@ func (s *Session) Brokers(ctx context.Context) (*Brokers, error) {
 	return b, nil
 }
 
-// ClusterID returns the ID of the Kafka cluster, or "" if there is none. It sets no watch.
+// ClusterID returns the ID of the Kafka cluster, or "" if there is none. It sets no watch, and does not wait for the end
+// of a leader election.
 func (s *Session) ClusterID(ctx context.Context) (string, error) {
-	return readParsed(ctx, s, clusterIDPath, &faults{}, parseClusterID)
-}
-
-// BrokerIDs returns the registered brokers. It sets no watch.
-func (s *Session) BrokerIDs(ctx context.Context) (ids []int32, err error) {
-	listed, err := s.list(ctx, idsPath)
-	for _, name := range listed.children {
-		if id, err := parseID(name); err == nil {
-			ids = append(ids, id)
-		}
+	path := s.opts.Chroot + clusterIDPath
+	data, err := callOnce(ctx, s, false, func(conn *client) ([]byte, error) {
+		data, _, err := conn.Get(path)
+		return data, err
+	})
+	if errors.Is(err, zk.ErrNoNode) {
+		return "", nil
 	}
-	return ids, err
+	if err != nil {
+		return "", wrapPath("read", path, err)
+	}
+	return parseClusterID(data)
 }
 
 func (s *Session) readControllerAndMode(ctx context.Context, b *Brokers, f *faults) (err error) {

@@ -117,7 +117,7 @@ func (c *connection) requestSession(timeout time.Duration, last []byte) error {
 	case errors.Is(err, errBadReply), errors.Is(err, errWantsTLS):
 		return err
 	case err != nil:
-		return fmt.Errorf("%w (connection closed without granting a session; the port may require TLS, or maxClientCnxns is reached): %w", errNotServing, err)
+		return fmt.Errorf("%w (connection closed without granting a session; the port may require TLS, or maxClientCnxns is reached): %w", ErrNotServing, err)
 	case len(response) < 4+minGranted:
 		return fmt.Errorf("%w: %d bytes instead of a session", errBadReply, len(response))
 	}

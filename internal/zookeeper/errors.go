@@ -14,8 +14,10 @@ import (
 	"github.com/evenkeel/evenkeel/internal/util/security"
 )
 
+// ErrNotServing means that a server is running, but is not part of a quorum.
+var ErrNotServing = errors.New("not serving: server is not part of a quorum")
+
 var (
-	errNotServing = errors.New("not serving: server is not part of a quorum")
 	errNotAllowed = errors.New("command not allowed: add it to 4lw.commands.whitelist on the server")
 	errBadReply   = errors.New("bad reply")
 	errDamaged    = errors.New("damaged data")
@@ -38,7 +40,7 @@ func Reason(err error) string {
 		return string(cluster.ServerOK)
 	case security.IsOutOfResources(err):
 		return cluster.ReasonLocal
-	case errors.Is(err, errNotServing):
+	case errors.Is(err, ErrNotServing):
 		return string(cluster.ServerNotServing)
 	case errors.Is(err, errNotAllowed):
 		return string(cluster.ServerNotAllowed)

@@ -25,7 +25,7 @@ func TestReason(t *testing.T) {
 		want cluster.ServerStatus
 	}{
 		{nil, cluster.ServerOK},
-		{errNotServing, cluster.ServerNotServing},
+		{ErrNotServing, cluster.ServerNotServing},
 		{errNotAllowed, cluster.ServerNotAllowed},
 		{errBadReply, cluster.ServerBadReply},
 		{zk.ErrNoAuth, cluster.ReasonPermission},
@@ -54,7 +54,7 @@ func TestReason(t *testing.T) {
 		{&net.OpError{Op: "remote error", Err: errors.New("tls: handshake failure")}, cluster.ServerTLSError},
 		{&tls.CertificateVerificationError{Err: x509.UnknownAuthorityError{}}, cluster.ServerTLSError},
 		// With several servers, use the most specific error.
-		{errors.Join(refused, errNotServing), cluster.ServerNotServing},
+		{errors.Join(refused, ErrNotServing), cluster.ServerNotServing},
 	} {
 		if c.err != nil {
 			c.err = fmt.Errorf("read /a: %w", c.err)

@@ -73,7 +73,7 @@ func sendCommand(ctx context.Context, dial DialFunc, server, word string) (reply
 func refusal(reply []byte) error {
 	switch {
 	case bytes.Contains(reply[:min(len(reply), 128)], []byte("instance is not currently serving requests")): // also from ClickHouse Keeper
-		return errNotServing
+		return ErrNotServing
 	case bytes.Contains(reply[:min(len(reply), 128)], []byte("is not executed because it is not in the whitelist")):
 		return errNotAllowed
 	default:

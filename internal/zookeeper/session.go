@@ -225,7 +225,7 @@ func (s *Session) start(opened *connection) (*client, error) {
 func call[T any](ctx context.Context, s *Session, f func(*client) (T, error)) (value T, err error) {
 	for try := 1; ; try++ {
 		value, err = callOnce(ctx, s, s.opts.exclusive, f)
-		electing := errors.Is(err, errNotServing)
+		electing := errors.Is(err, ErrNotServing)
 		if try == maxTries || !electing && !errors.Is(err, errConnectionLost) {
 			return value, err
 		}

@@ -13,7 +13,7 @@ import (
 )
 
 // TestOnlyKafkaExportersFlag monitors a cluster with ZooKeeper through the address of a broker, with default settings.
-// A second instance does not search for ZooKeeper, and so depends on the check through a broker.
+// A second instance does not search for ZooKeeper, so only its restart check can notice the outage.
 func TestOnlyKafkaExportersFlag(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
@@ -42,16 +42,16 @@ func TestOnlyKafkaExportersFlag(t *testing.T) {
 		must(t, c.ZooKeeper(1).Kill())
 		killed := time.Now()
 		p.waitForVerdict("critical", "ZooKeeper has no quorum")
-		blind.waitForVerdict("critical", "The brokers cannot reach ZooKeeper")
 		t.Logf("critical after %s", time.Since(killed).Round(time.Second))
 		p.waitForAlert(receiver, "ZooKeeperQuorumLost/critical", "no quorum")
-		for _, args := range [][]string{{"check", flag}, {"check", "--restart=0", flag}} {
+		for _, args := range [][]string{{"check", flag}, {"check", "--restart=0", flag}, {"check", "--restart=0", "--url=" + blind.url}} {
 			code, stdout, _ := run(t, args...)
 			t.Logf("%s: exit status %d\n%s", args, code, stdout)
 			if code == 0 {
 				t.Errorf("%s succeeds without ZooKeeper", args)
 			}
 		}
+		blind.waitForVerdict("warning", "ZooKeeper may be down")
 		failed, err := c.TryProduce(ctx, []string{"orders"})
 		must(t, err)
 		must(t, failed["orders"])

@@ -156,12 +156,6 @@ func (m *migrationTest) each(name string, test func(*migrationInstance)) {
 func (m *migrationTest) checkPhase(phase string, restarted ...int) {
 	m.each(phase+"/elections", func(i *migrationInstance) {
 		i.awaitInSync()
-		if m.missesZooKeeper(i) {
-			rotateReplicas(i.t, m.c, i.topic(byCommand))
-			i.waitForPolls(2)
-			i.checkElectionRefused()
-			return
-		}
 		i.checkElections(m.isVisibleTo(i))
 	})
 	m.each(phase+"/verdict", func(i *migrationInstance) {
@@ -186,18 +180,7 @@ func (m *migrationTest) isVisibleTo(i *migrationInstance) bool {
 	return i.hasBrokers || m.kraftBrokers < 3
 }
 
-// missesZooKeeper reports whether restarts and elections depend on a ZooKeeper that the instance cannot see.
-func (m *migrationTest) missesZooKeeper(i *migrationInstance) bool {
-	return m.isMigrating && !i.hasZooKeeper
-}
-
 func (m *migrationTest) checkCommands(i *migrationInstance, config string) {
-	if m.missesZooKeeper(i) {
-		// This instance elects nothing, and a single poll warns of the imbalance.
-		m.checkProgress(i, i.expect([]int{0, 1}, config, "check"))
-		i.expect(exitUnknown, config, "check", "--restart=0")
-		return
-	}
 	m.checkProgress(i, i.expect(exitYes, config, "check"))
 	for id := range 3 {
 		i.expect(exitYes, config, "check", fmt.Sprint("--restart=", id), fmt.Sprint("--wait=", slowBrokerWait))
@@ -297,12 +280,9 @@ func (m *migrationTest) loseZooKeeperQuorum() {
 		must(m.t, s.Kill())
 	}
 	m.each("ZooKeeper without quorum", func(i *migrationInstance) {
-		// The brokers show no sign of the outage until the metadata changes.
-		if i.hasZooKeeper {
-			i.awaitFiring("ZooKeeperQuorumLost")
-			i.waitForVerdict("critical")
-			m.checkProgress(i, i.expect(exitNo, withState, "check"))
-		}
+		i.awaitFiring("ZooKeeperQuorumLost")
+		i.waitForVerdict("critical")
+		m.checkProgress(i, i.expect(exitNo, withState, "check"))
 		i.checkRestartRefused(2)
 		i.checkRestartRefused(m.c.Controllers()[0].ID())
 		i.checkElectionRefused()

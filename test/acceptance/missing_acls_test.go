@@ -23,10 +23,11 @@ var documentedACLs = map[string]struct {
 	name      string
 	operation sarama.AclOperation
 }{
-	"nocluster": {sarama.AclResourceCluster, "kafka-cluster", sarama.AclOperationDescribe},
-	"notopics":  {sarama.AclResourceTopic, "*", sarama.AclOperationDescribe},
-	"noconfigs": {sarama.AclResourceTopic, "*", sarama.AclOperationDescribeConfigs},
-	"nogroups":  {sarama.AclResourceGroup, "*", sarama.AclOperationDescribe},
+	"nocluster":       {sarama.AclResourceCluster, "kafka-cluster", sarama.AclOperationDescribe},
+	"nobrokerconfigs": {sarama.AclResourceCluster, "kafka-cluster", sarama.AclOperationDescribeConfigs},
+	"notopics":        {sarama.AclResourceTopic, "*", sarama.AclOperationDescribe},
+	"noconfigs":       {sarama.AclResourceTopic, "*", sarama.AclOperationDescribeConfigs},
+	"nogroups":        {sarama.AclResourceGroup, "*", sarama.AclOperationDescribe},
 }
 
 // withoutACLs is the user who has none.
@@ -53,9 +54,13 @@ func testMissingACLs(t *testing.T, release string) {
 
 	grant := regexp.MustCompile(`kafka-acls.sh --.*`)
 	for _, user := range append(slices.Sorted(maps.Keys(documentedACLs)), withoutACLs) {
+		// In KRaft mode, evenkeel assumes the defaults of broker configs.
+		if user == "nobrokerconfigs" && release == "4.4.0" {
+			continue
+		}
 		p := start(t, configOf(user))
-		// Only a note says what is missing without DESCRIBE on the cluster.
-		isNote := user == "nocluster"
+		// Only a note says what is missing without an ACL on the cluster.
+		isNote := user == "nocluster" || user == "nobrokerconfigs"
 		if isNote {
 			p.awaitOnlyInformation()
 		} else {
@@ -83,16 +88,9 @@ func testMissingACLs(t *testing.T, release string) {
 	documented.awaitOnlyInformation()
 
 	revokeDescribe(t, c, "documented", "--topic")
-	if release == "4.4.0" {
-		documented.awaitProblem("not authorized to read any topics", true, 20*time.Second)
-		documented.awaitProblem("lost its metadata", false, 10*time.Second)
-		must(t, c.Paste(ctx, forUser(documented.stepsFor("EvenkeelCollectorFailing")[1].Command, "documented")))
-	} else {
-		// Without a metadata log or access to ZooKeeper, only an administrator can rule out a loss.
-		documented.awaitProblem("lost its metadata", true, 20*time.Second)
-		must(t, c.Paste(ctx, documented.stepsFor("KafkaMetadataLost")[1].Command+" | grep -x test"))
-		leastPrivileges(t, c, "documented")
-	}
+	documented.awaitProblem("not authorized to read any topics", true, 20*time.Second)
+	documented.awaitProblem("lost its metadata", false, 10*time.Second)
+	must(t, c.Paste(ctx, forUser(documented.stepsFor("EvenkeelCollectorFailing")[1].Command, "documented")))
 	documented.awaitOnlyInformation()
 }
 

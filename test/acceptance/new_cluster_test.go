@@ -147,7 +147,7 @@ func TestSwitchedAddress(t *testing.T) {
 	address := startBalancer(t, &target)
 	monitor := func(settings string) *pagedCluster {
 		config := "--config.file=" + tempFile(t, fmt.Sprintf(
-			"{clusters: [{name: prod, kafka: {brokers: [%s], hide_zookeeper_note: true}, poll: {interval: 5s, timeout: 5s}, %s}], state_file: %q}",
+			"{clusters: [{name: prod, kafka: {brokers: [%s]}, poll: {interval: 5s, timeout: 5s}, %s}], state_file: %q}",
 			address, settings, filepath.Join(t.TempDir(), "state.json")))
 		m := &pagedCluster{program: start(t, config), config: config}
 		m.waitForMetrics("the first poll", time.Minute, "kafka_brokers 1")

@@ -22,13 +22,15 @@ func TestPollingWithoutZooKeeper(t *testing.T) {
 	must(t, c.ZooKeeper(0).Kill())
 	p := start(t, "--kafka.brokers="+c.Bootstrap()[0], "--poll.interval=2s", "--poll.timeout=2s")
 	p.waitForPolls(20)
-	// Commands with one state directory block two threads together.
+	p.waitForVerdict("warning", "ZooKeeper may be down")
+	// Restart checks with one state directory block one thread together, and other commands none.
 	stateDirectory := "STATE_DIRECTORY=" + t.TempDir()
 	for range 8 {
-		check := newCommand(t, "check", "--kafka.brokers="+c.Bootstrap()[0])
+		run(t, "check", "--kafka.brokers="+c.Bootstrap()[0])
+		check := newCommand(t, "check", "--restart=0", "--kafka.brokers="+c.Bootstrap()[0])
 		check.Env = append(check.Env, stateDirectory)
 		if out, err := check.CombinedOutput(); err == nil {
-			t.Errorf("check succeeds without ZooKeeper: %s", out)
+			t.Errorf("the restart is approved without ZooKeeper: %s", out)
 		}
 	}
 	failed, err := c.TryProduce(ctx, []string{"test"})

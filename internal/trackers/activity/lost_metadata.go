@@ -161,7 +161,7 @@ func (d *LossDetector) useAddresses(addresses []string) {
 func (d *LossDetector) addLoss(s *cluster.Snapshot) {
 	lost := cluster.LostMetadata{At: s.Finished, FormerID: d.ID, Former: d.Inventory}
 	// No ACL hides a topic in ZooKeeper.
-	lost.MayBeHidden = !cluster.HasConfiguredZooKeeper(s) || s.HasKRaftController()
+	lost.MayBeHidden = s.Ensemble == nil || s.HasKRaftController()
 	hasFormerID := d.Lost != nil && d.ID != s.ClusterID && d.Lost.FormerID == s.ClusterID
 	isStillMissed := d.isLost() && !d.Lost.IsReplaced
 	if isStillMissed || hasFormerID {

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/IBM/sarama"
-
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
@@ -21,51 +19,63 @@ func (c *client) NamedController(ctx context.Context, n kafka.Node) (int32, erro
 	return request(ctx, c, n, Metadata, func(b *Broker) (int32, error) { return c.knownTo(b).controller, nil })
 }
 
-// ReadZooKeeper answers as soon as the broker can, unless the connection has been idle for too long.
-func (c *client) ReadZooKeeper(ctx context.Context, n kafka.Node, topic string) error {
+// AwaitTopicConfigs answers as soon as the broker can, unless the connection has been idle for too long.
+func (c *client) AwaitTopicConfigs(
+	ctx context.Context,
+	n kafka.Node,
+	onSend func(),
+	topics []string,
+	_ ...string,
+) (map[string]map[string]string, map[string]error, error) {
 	sent := time.Now()
-	b, err := request(ctx, c, n, "", func(b *Broker) (*Broker, error) {
-		if c.lacksZooKeeper(b) && !c.Denies("config", topic) && !c.HasFailure(b, DescribeConfigs) {
+	var b *Broker
+	mustWait := false
+	_, err := locked(c, func() (_ *Broker, err error) {
+		b, err = c.connection(n)
+		if err != nil {
+			return nil, err
+		}
+		mustWait = errors.Is(c.awaitZooKeeper(b, topics, sent), ErrHangs)
+		if mustWait && !c.HasFailure(b, DescribeConfigs) {
 			c.blockThread(b)
 		}
 		return b, nil
 	})
-	if err != nil {
-		return err
+	if err == nil {
+		onSend()
 	}
-	for {
-		err := c.readZnode(b, topic, sent)
-		if err == nil {
-			return nil
+	for mustWait {
+		if !timeouts.Sleep(ctx, retryInterval) {
+			return nil, nil, fmt.Errorf("%s: %w", n, ctx.Err())
 		}
-		if !errors.Is(err, ErrHangs) {
-			return fmt.Errorf("%s: %w", n, err)
+		c.Lock()
+		err := c.awaitZooKeeper(b, topics, sent)
+		c.Unlock()
+		if errors.Is(err, io.EOF) {
+			return nil, nil, fmt.Errorf("%s: %w", n, err)
 		}
-		timeouts.Sleep(ctx, retryInterval)
-		if ctx.Err() != nil {
-			return fmt.Errorf("%s: %w", n, ctx.Err())
-		}
+		mustWait = errors.Is(err, ErrHangs)
 	}
+	return c.TopicConfigs(ctx, n, topics)
 }
 
 // retryInterval is how often a broker tries to connect to ZooKeeper. It never coincides with a poll or a step.
 const retryInterval = time.Second + 7*time.Microsecond
 
-func (c *client) readZnode(b *Broker, topic string, sent time.Time) error {
-	c.Lock()
-	defer c.Unlock()
+// awaitZooKeeper returns ErrHangs while a request has to wait, and io.EOF once its connection is closed.
+func (c *client) awaitZooKeeper(b *Broker, topics []string, sent time.Time) error {
+	// A broker checks the ACLs before it reads ZooKeeper.
+	isAllowed := func(name string) bool { return !c.Denies("config", name) }
 	switch {
 	case b.isStopped, time.Since(sent) >= MaxIdleTime:
 		return io.EOF
 	case b.isFrozen, b.IsCutOff:
 		return ErrHangs
+	case c.HasFailure(b, DescribeConfigs) && errors.Is(c.Failures[DescribeConfigs].Err, ErrHangs):
+		return ErrHangs
 	case c.HasFailure(b, DescribeConfigs):
-		return c.Failures[DescribeConfigs].Err
-	case c.Denies("config", topic):
-		return sarama.ErrTopicAuthorizationFailed
-	case c.Topics[topic] == nil:
-		return kafka.ErrUnknownTopic
-	case c.lacksZooKeeper(b):
+		return nil
+	case c.lacksZooKeeper(b) && slices.ContainsFunc(topics, isAllowed):
 		return ErrHangs
 	default:
 		return nil

@@ -11,7 +11,7 @@ import (
 )
 
 // A request that is waiting for ZooKeeper holds up no other, and is not repeated when the broker closes its connection.
-func TestReadZooKeeperWithoutAnswer(t *testing.T) {
+func TestAwaitTopicConfigsWithoutAnswer(t *testing.T) {
 	fakenet.Test(t, func(t *testing.T) {
 		f := newKRaftBrokerOn(t, listenInMemory(t), func(r fakeRequest) fakeResponse {
 			switch r.key {
@@ -30,13 +30,17 @@ func TestReadZooKeeperWithoutAnswer(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
 		done := make(chan error)
-		go func() { done <- c.ReadZooKeeper(ctx, f.node(0), "orders") }()
+		sent := 0
+		go func() {
+			_, _, err := c.AwaitTopicConfigs(ctx, f.node(0), func() { sent++ }, []string{"orders"}, MinISRKey)
+			done <- err
+		}()
 		time.Sleep(10 * time.Minute)
 		if _, err := c.ListGroups(testContext(t), f.node(0)); err != nil {
 			t.Error(err)
 		}
 		f.closeConns()
-		if err := <-done; GotResponse(err) || len(f.received(keyDescribeConfigs)) != 1 {
+		if err := <-done; GotResponse(err) || sent != 1 || len(f.received(keyDescribeConfigs)) != 1 {
 			t.Errorf("got %v after %d requests", err, len(f.received(keyDescribeConfigs)))
 		}
 	})

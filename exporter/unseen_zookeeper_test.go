@@ -2,6 +2,7 @@ package exporter
 
 import (
 	"fmt"
+	"io"
 	"net"
 	"slices"
 	"strings"
@@ -13,10 +14,11 @@ import (
 	"github.com/evenkeel/evenkeel/alerts/alert"
 	"github.com/evenkeel/evenkeel/collectors/analysis"
 	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/blocked"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/trackers/activity"
+	"github.com/evenkeel/evenkeel/internal/restart"
 	"github.com/evenkeel/evenkeel/test/util/fakenet"
 	"github.com/evenkeel/evenkeel/test/util/simulation"
 )
@@ -32,7 +34,10 @@ type oneFlag struct {
 	stop      func()
 }
 
-var zooKeeperNote = cluster.ProblemKey{Kind: "unmonitored ZooKeeper"}
+var (
+	zooKeeperNote     = cluster.ProblemKey{Kind: "unmonitored ZooKeeper"}
+	unreadConfigsNote = cluster.ProblemKey{Kind: "unread topic configs"}
+)
 
 func newOneFlag(t *testing.T, release string) *oneFlag {
 	c := simulation.New(simulation.Releases[release])
@@ -121,89 +126,90 @@ func (o *oneFlag) wantBlockedThreads(limit int) {
 	})
 }
 
-func TestZooKeeperOutageWithOneFlag(t *testing.T) {
-	checkOutageWithOneFlag(t, time.Second, 14*time.Second)
-}
-
-// checkOutageWithOneFlag plays one ZooKeeper outage for each delay, and its recovery.
-func checkOutageWithOneFlag(t *testing.T, delays ...time.Duration) {
-	for _, delay := range delays {
-		synctest.Test(t, func(t *testing.T) {
-			o := newOneFlag(t, "3.9")
-			o.watch(config.Shard{}, "")
-			o.wantHealthy("at first")
-			time.Sleep(delay)
-			o.setZooKeeper(false)
-			time.Sleep(25 * time.Second)
-			if cluster.ControllerDoubt(o.snapshot()) == "" {
-				t.Errorf("delay %s: the controller is still confirmed", delay)
-			}
-			time.Sleep(40 * time.Second)
-			if p := o.snapshot().Problem(cluster.KeyZooKeeperAccess); p == nil || p.Severity != cluster.SeverityCritical {
-				t.Errorf("delay %s: got %v", delay, o.snapshot().Problems)
-			}
-			if got := o.firesWithin(7 * time.Minute); !slices.Equal(got, []string{alert.ZooKeeperQuorumLost.Name}) {
-				t.Errorf("delay %s: got alerts %v", delay, got)
-			}
-			s := o.snapshot()
-			if g := cluster.JudgedGroup(s, "billing"); g == nil || s.Outcomes[cluster.SourceOffsets].Err != nil || s.Summary.StatesKnown {
-				t.Errorf("delay %s: got group %v, states known: %t", delay, g, s.Summary.StatesKnown)
-			}
-			o.wantBlockedThreads(2)
-
-			o.setZooKeeper(true)
-			time.Sleep(20 * time.Second)
-			if got := o.firesWithin(2 * time.Minute); len(got) > 0 {
-				t.Errorf("delay %s: got alerts %v in the recovery", delay, got)
-			}
-			o.wantHealthy("after the outage")
-		})
+func (o *oneFlag) wantAlerts(within time.Duration, names ...string) {
+	o.t.Helper()
+	if got := o.firesWithin(within); !slices.Equal(got, names) {
+		o.t.Errorf("got alerts %v, want %v; problems: %v", got, names, o.snapshot().Problems)
 	}
 }
 
-func TestZooKeeperElectionsWithOneFlag(t *testing.T) {
+// approvesRestart runs the restart check of the instance.
+func (o *oneFlag) approvesRestart() bool {
+	s, err := watch.PollConfigs(o.t.Context(), o.e.currentWatchers()[0])
+	if err != nil {
+		o.t.Fatal(err)
+	}
+	return restart.Check(s, []int32{0}, nil, false).Unknown == ""
+}
+
+func TestOutageOfUnseenZooKeeper(t *testing.T) {
+	checkUnseenOutage(t, time.Second)
+}
+
+// checkUnseenOutage plays an outage that begins after a delay, and ends while the unanswered request is still open.
+func checkUnseenOutage(t *testing.T, delay time.Duration) {
 	synctest.Test(t, func(t *testing.T) {
 		o := newOneFlag(t, "3.9")
 		o.watch(config.Shard{}, "")
-		for range 15 {
-			o.setZooKeeper(false)
-			time.Sleep(20 * time.Second)
-			o.setZooKeeper(true)
-			for range 31 {
-				if s := o.snapshot(); s.Problem(cluster.KeyZooKeeperAccess) != nil || !s.IsStatusKnown() {
-					t.Fatalf("got %v", s.Problems)
-				}
-				time.Sleep(time.Second)
-			}
+		o.wantHealthy("at first")
+		time.Sleep(delay)
+		o.setZooKeeper(false)
+		for o.snapshot().Problem(cluster.KeyZooKeeperAccess) == nil && time.Since(o.snapshot().TrackedSince) < time.Hour {
+			time.Sleep(15 * time.Second)
 		}
+		o.wantAlerts(7*time.Minute, alert.ZooKeeperQuorumAtRisk.Name)
+		if s := o.snapshot(); cluster.JudgedGroup(s, "billing") == nil || !s.Summary.StatesKnown || o.approvesRestart() {
+			t.Errorf("delay %s: got states known: %t, and %v", delay, s.Summary.StatesKnown, s.Problems)
+		}
+		o.wantBlockedThreads(1)
+
+		o.setZooKeeper(true)
+		time.Sleep(40 * time.Second)
+		o.wantHealthy("after the outage")
 	})
 }
 
-func TestSlowBrokerWithOneFlag(t *testing.T) {
-	for id := range 3 {
-		synctest.Test(t, func(t *testing.T) {
-			o := newOneFlag(t, "3.9")
-			// The first request has then waited for longer than an election when the next poll begins.
-			o.interval = time.Minute
-			o.watch(config.Shard{}, "")
-			o.change(func() {
-				o.Failures[simulation.DescribeConfigs] = simulation.Failure{Broker: o.Brokers[id], Err: simulation.ErrHangs}
-			})
-			confirmed := 0
-			for range 80 {
-				time.Sleep(15 * time.Second)
-				if o.snapshot().ZooKeeperCheck.Works {
-					confirmed++
-				}
-				if s := o.snapshot(); s.Problem(cluster.KeyZooKeeperAccess) != nil || !s.IsStatusKnown() {
-					t.Fatalf("broker %d: got %v", id, s.Problems)
-				}
+// Between two regular reads, only the check's own request can show the outage.
+func TestRestartCheckReadsUnseenZooKeeper(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOneFlag(t, "3.9")
+		o.watch(config.Shard{}, "")
+		if !o.approvesRestart() {
+			t.Error("a healthy cluster gets no approval")
+		}
+		o.setZooKeeper(false)
+		for range 3 {
+			if o.approvesRestart() {
+				t.Error("got an approval without ZooKeeper")
 			}
-			if confirmed < 68 {
-				t.Errorf("broker %d has let the others confirm ZooKeeper in only %d checks", id, confirmed)
+		}
+		o.wantBlockedThreads(1)
+	})
+}
+
+func TestElectionReadsUnseenZooKeeper(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOneFlag(t, "3.9")
+		p := o.newCommand(&blocked.Store{})
+		doubt := func() string { return cluster.ControllerDoubt(p.Poll(t.Context(), cluster.TriggerRun).Snapshot) }
+		for range 2 {
+			if got := doubt(); got != "" {
+				t.Errorf("got the doubt %q", got)
 			}
-		})
-	}
+		}
+		o.change(func() { o.Failures[simulation.DescribeConfigs] = simulation.Failure{Err: io.EOF} })
+		if doubt() == "" {
+			t.Error("a failed request has confirmed ZooKeeper")
+		}
+		o.change(func() { clear(o.Failures) })
+		if got := doubt(); got != "" {
+			t.Errorf("got the doubt %q after a rejected request", got)
+		}
+		o.setZooKeeper(false)
+		if doubt() == "" {
+			t.Error("the controller is confirmed without ZooKeeper")
+		}
+	})
 }
 
 func TestOtherShardDuringZooKeeperOutage(t *testing.T) {
@@ -213,7 +219,7 @@ func TestOtherShardDuringZooKeeperOutage(t *testing.T) {
 		o.setZooKeeper(false)
 		// The topic configs become due.
 		time.Sleep(9 * time.Minute)
-		o.wantBlockedThreads(2)
+		o.wantBlockedThreads(1)
 		o.setZooKeeper(true)
 		time.Sleep(time.Minute)
 		if s := o.snapshot(); len(s.Problems) > 0 || len(s.Outcomes[cluster.SourceConfigs].Faults) > 0 {
@@ -262,7 +268,8 @@ func TestZooKeeperNote(t *testing.T) {
 	}
 }
 
-func (o *oneFlag) runCommand(store *blocked.Store) *cluster.Snapshot {
+// newCommand returns the poller of a command without an instance.
+func (o *oneFlag) newCommand(store *blocked.Store) *poll.Poller {
 	cfg, err := config.Parse("test.yml", fmt.Appendf(nil, `{clusters: [{name: a, %s}]}`, o.Addresses()))
 	if err != nil {
 		o.t.Fatal(err)
@@ -271,35 +278,81 @@ func (o *oneFlag) runCommand(store *blocked.Store) *cluster.Snapshot {
 	if err != nil {
 		o.t.Fatal(err)
 	}
-	defer p.Close()
+	o.t.Cleanup(p.Close)
 	p.Blocked = store
 	p.UseConnector(o.Connector(func() {}))
-	return p.Check(o.t.Context())
+	return p
 }
 
-// A command asks one broker, and cannot wait for a second poll.
-func TestCommandDuringZooKeeperOutage(t *testing.T) {
+// runCheck runs the check command in a new container.
+func (o *oneFlag) runCheck() *cluster.Snapshot {
+	return o.newCommand(&blocked.Store{}).Check(o.t.Context())
+}
+
+func TestCommandsSpareUnseenZooKeeper(t *testing.T) {
+	for _, scope := range []poll.Scope{poll.ScopeAll, poll.ScopeLag, poll.ScopeSharedState} {
+		synctest.Test(t, func(t *testing.T) {
+			o := newOneFlag(t, "3.9")
+			o.setZooKeeper(false)
+			p := o.newCommand(&blocked.Store{})
+			p.Scope = scope
+			if s := p.Check(t.Context()); s.LeaderRebalance == nil {
+				t.Errorf("scope %d: the broker configs were not read", scope)
+			}
+			o.wantBlockedThreads(0)
+		})
+	}
+}
+
+func TestCheckFindsRejectedWritesWithUnseenZooKeeper(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := newOneFlag(t, "3.9")
-		o.setZooKeeper(false)
-		s := o.runCommand(&blocked.Store{})
-		if found := s.Problem(cluster.KeyZooKeeperAccess); found == nil || found.Severity == cluster.SeverityInfo {
+		o.change(func() {
+			o.Topics["orders"].InheritsMinISR = false
+			o.Topics["orders"].MinISR = 3
+			o.Brokers[2].Lags = true
+		})
+		time.Sleep(time.Minute)
+		o.change(func() {})
+		if s := o.runCheck(); s.Summary.UnderMinISR == 0 {
 			t.Errorf("got %v", s.Problems)
 		}
-		if note := s.Problem(zooKeeperNote); !strings.Contains(note.Action(), simulation.ZooKeeperServers[0]) {
-			t.Errorf("got the advice %q", note.Action())
+
+		// Now the servers refuse connections, instead of a firewall that drops them.
+		o.IsZooKeeperOutOfReach = false
+		o.setZooKeeper(false)
+		if s := o.runCheck(); s.Problem(unreadConfigsNote) == nil {
+			t.Errorf("got %v", s.Problems)
 		}
-		o.wantBlockedThreads(1)
+		o.wantBlockedThreads(0)
 	})
 }
 
-// After a restart, evenkeel's new requests have not waited for long yet.
-func TestZooKeeperOutageStaysUntilAnAnswer(t *testing.T) {
-	j := &judged{counters: activity.NewCounters(), now: time.Now()}
-	for i, c := range []cluster.ZooKeeperCheck{{Waiting: []int32{0, 1}, IsLost: true}, {Waiting: []int32{0}}, {Works: true}} {
-		s := j.poll(func(s *sceneSnapshot) { s.ZooKeeperCheck = &c })
-		if hasEnded := s.Problem(cluster.KeyZooKeeperAccess) == nil; hasEnded != c.Works {
-			t.Errorf("poll %d: got %v", i, s.Problems)
+// A script that repeats the restart check until it says yes must not use up the threads.
+func TestRepeatedRestartChecksShareTheLimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOneFlag(t, "3.9")
+		o.setZooKeeper(false)
+		var store blocked.Store
+		for range 8 {
+			p := o.newCommand(&store)
+			if cluster.ControllerDoubt(p.Poll(t.Context(), cluster.TriggerRun).Snapshot) == "" {
+				t.Error("the controller is confirmed without ZooKeeper")
+			}
+			p.Close()
 		}
-	}
+		if byBroker := o.blockedByBroker(); slices.Max(byBroker) != 1 {
+			t.Errorf("got %v blocked threads", byBroker)
+		}
+	})
+}
+
+func (o *oneFlag) blockedByBroker() []int {
+	counts := make([]int, len(o.Brokers))
+	o.change(func() {
+		for _, thread := range o.BlockedThreads {
+			counts[thread.Broker.ID]++
+		}
+	})
+	return counts
 }
