@@ -113,7 +113,7 @@ func electionsOf(t *testing.T, kafka string) {
 }
 
 func TestLocksOfReleases(t *testing.T) {
-	for _, release := range []string{"3.4.6", "3.9.5"} {
+	for _, release := range []string{"3.4.6", "3.9.5", "3.10.0"} {
 		t.Run(release, func(t *testing.T) {
 			c := testbed.StartT(t, testbed.Spec{ZooKeeper: release, ZooKeeperOnly: true, ZooKeepers: 1})
 			lock := func(self string) *Lock {

@@ -22,7 +22,7 @@ import (
 // TestObserverAndReadOnlyServer checks the modes of real servers, and that a read-only server
 // is refused.
 func TestObserverAndReadOnlyServer(t *testing.T) {
-	for release, members := range map[string]int{"3.4.6": 0, "3.9.5": 3} {
+	for release, members := range map[string]int{"3.4.6": 0, "3.9.5": 3, "3.10.0": 3} {
 		t.Run(release, func(t *testing.T) {
 			c := testbed.StartT(t, testbed.Spec{
 				ZooKeeper: release, ZooKeeperOnly: true, ZooKeepers: 2, Observers: 1,
@@ -67,7 +67,7 @@ func TestObserverAndReadOnlyServer(t *testing.T) {
 
 // TestAdminServerOfReleases compares real AdminServers with mntr.
 func TestAdminServerOfReleases(t *testing.T) {
-	for _, release := range []string{"3.5.10", "3.9.5"} {
+	for _, release := range []string{"3.5.10", "3.9.5", "3.10.0"} {
 		t.Run(release, func(t *testing.T) {
 			c := testbed.StartT(t, testbed.Spec{ZooKeeper: release, ZooKeeperOnly: true, ZooKeepers: 1, AdminServer: true})
 			_, port, err := net.SplitHostPort(c.ZooKeeper(0).AdminAddr())
@@ -89,7 +89,7 @@ func TestAdminServerOfReleases(t *testing.T) {
 
 // TestTLSAndDigestOfReleases connects to the secure port of real servers.
 func TestTLSAndDigestOfReleases(t *testing.T) {
-	for _, release := range []string{"3.5.10", "3.9.5"} {
+	for _, release := range []string{"3.5.10", "3.9.5", "3.10.0"} {
 		t.Run(release, func(t *testing.T) {
 			secure, pool, c := startSecure(t, release)
 			if _, err := c.ZK().Create("/secret", []byte("reported"), 0, zk.DigestACL(zk.PermAll, "watcher", secret)); err != nil {
@@ -174,7 +174,7 @@ func startSecure(t *testing.T, release string) (secure string, pool *x509.CertPo
 
 // TestSASLOfReleases covers both mechanisms.
 func TestSASLOfReleases(t *testing.T) {
-	for _, release := range []string{"3.4.14", "3.6.4", "3.8.6"} {
+	for _, release := range []string{"3.4.14", "3.6.4", "3.8.6", "3.10.0"} {
 		for _, mechanism := range []config.Mechanism{config.DigestMD5, config.GSSAPI} {
 			t.Run(release+"/"+string(mechanism), func(t *testing.T) { testSASL(t, release, mechanism) })
 		}

@@ -16,7 +16,7 @@ import (
 // TestWatchesOfReleases checks watches on real servers. Ten thousand changes result in one
 // event.
 func TestWatchesOfReleases(t *testing.T) {
-	for _, release := range []string{"3.4.6", "3.9.5"} {
+	for _, release := range []string{"3.4.6", "3.9.5", "3.10.0"} {
 		t.Run(release, func(t *testing.T) {
 			c := testbed.StartT(t, testbed.Spec{ZooKeeper: release, ZooKeeperOnly: true, ZooKeepers: 1})
 			write := writer{t, c.ZK()}

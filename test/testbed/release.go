@@ -49,7 +49,7 @@ var kafkaReleases = []kafkaRelease{
 	{"4.4.0", "", sarama.V4_3_1_0, "kafka-tools-4.4.0"},
 }
 
-var zookeeperReleases = []string{"3.4.6", "3.4.14", "3.5.10", "3.6.4", "3.8.6", "3.9.5"}
+var zookeeperReleases = []string{"3.4.6", "3.4.14", "3.5.10", "3.6.4", "3.8.6", "3.9.5", "3.10.0"}
 
 // KafkaReleases returns the supported Kafka releases, oldest first. The caller owns the slice.
 func KafkaReleases() []string {

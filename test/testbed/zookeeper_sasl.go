@@ -54,6 +54,10 @@ func (c *Cluster) startZooKeeperSASL(ctx context.Context) error {
 	login := "-Djava.security.auth.login.config=" + file
 	c.spec.ZooKeeperOptions = append(slices.Clone(c.spec.ZooKeeperOptions), login,
 		"-Dzookeeper.DigestAuthenticationProvider.superDigest=super:"+base64.StdEncoding.EncodeToString(hash[:]))
+	if c.spec.ZooKeeperSASL != mechanismGSSAPI {
+		// ZooKeeper 3.9.6 and later reject DIGEST-MD5 in FIPS mode, which is their default.
+		c.spec.ZooKeeperOptions = append(c.spec.ZooKeeperOptions, "-Dzookeeper.fips-mode=false")
+	}
 	c.spec.BrokerOptions = append(slices.Clone(c.spec.BrokerOptions), login)
 	c.spec.ZooKeeperProperties = merged(
 		map[string]string{"authProvider.1": "org.apache.zookeeper.server.auth.SASLAuthenticationProvider"},
