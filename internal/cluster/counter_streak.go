@@ -24,7 +24,7 @@ type CounterStreak struct {
 	Millis float64 `json:"millis,omitempty"`
 	// Zxid is the server's last transaction then. It is only set for digests.
 	Zxid uint64 `json:"zxid,omitempty"`
-	// Bad is the number of samples in the streak that have shown a fault.
+	// Bad is the number of samples in the streak that have shown a fault. For digests, it counts bursts.
 	Bad int `json:"bad,omitempty"`
 	// LastBad is the time of the last of these samples.
 	LastBad time.Time `json:"last_bad,omitzero"`

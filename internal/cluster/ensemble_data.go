@@ -70,7 +70,10 @@ func znodeTolerance(servers []*Server) float64 {
 	return 1
 }
 
-// HasDiverged reports whether several samples in a row have shown that a ZooKeeper server has other data than most.
+// divergedBursts is how many bursts of digest mismatches show that a server's data stays different.
+const divergedBursts = 2
+
+// HasDiverged reports whether a ZooKeeper server has repeatedly had other data than most, and has not agreed with them since.
 func (h *History) HasDiverged(server string) bool {
-	return h.Znodes[server].IsSustained() || h.Digests[server].IsSustained()
+	return h.Znodes[server].IsSustained() || h.Digests[server].Bad >= divergedBursts
 }

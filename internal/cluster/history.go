@@ -120,7 +120,8 @@ type SavedHistory struct {
 	Rejections map[string]CounterStreak `json:"rejections,omitempty"`
 	// Znodes follows whether each ZooKeeper server has as many znodes as the others.
 	Znodes map[string]CounterStreak `json:"znodes,omitempty"`
-	// Digests follows whether the digest of each ZooKeeper server's data matches that of the others.
+	// Digests follows whether the digest of each ZooKeeper server's data matches that of the others. It outlasts
+	// MaxSavedAge, because an idle ensemble would not show the difference again.
 	Digests map[string]CounterStreak `json:"digests,omitempty"`
 }
 

@@ -78,7 +78,11 @@ func (s zkServer) reply(word string) string {
 			s.Mode,
 		)
 	case word == "mntr":
-		return "zk_version\t" + release + "\nzk_server_state\t" + s.Mode + "\nzk_znode_count\t140\n"
+		reply := "zk_version\t" + release + "\nzk_server_state\t" + s.Mode + "\nzk_znode_count\t140\n"
+		if strings.HasPrefix(release, "3.4.") || strings.HasPrefix(release, "3.5.") {
+			return reply
+		}
+		return reply + "zk_digest_mismatches_count\t0\n"
 	default:
 		return ""
 	}

@@ -21,6 +21,7 @@ type dataPlay struct {
 //
 //	.  it has applied a transaction, and has 140 znodes
 //	_  as before, but if the first server has this character, there was no transaction
+//	e  if the first server has this character, there was an election, but no transaction
 //	-  it has 132 znodes
 //	+  it has 141 znodes
 //	<  it is a transaction behind, and has 132 znodes
@@ -33,7 +34,11 @@ type dataPlay struct {
 //	x  it is down
 func (p *dataPlay) ensemble(word string) *cluster.Ensemble {
 	e := &cluster.Ensemble{}
-	if word[0] != '_' {
+	switch word[0] {
+	case '_':
+	case 'e':
+		p.zxid = (p.zxid>>32 + 1) << 32
+	default:
 		p.zxid++
 	}
 	for i, event := range word {
@@ -102,33 +107,46 @@ func divergedMarks(s *cluster.Snapshot) (marks string) {
 
 func TestDivergedServer(t *testing.T) {
 	for name, c := range map[string][2]string{
-		"lost znodes, then repaired":     {"... ..- ..- ..- ..x ...", "---Cc-"},
-		"a stale znode":                  {"... .+. .+. .+.", "---B"},
-		"the leader has lost znodes":     {"... -.. -.. -..", "---A"},
-		"odd readings":                   {"... ..- ..- ... ..- ..- ...", "-------"},
-		"behind the others":              {"... ..< ..< ..< ..<", "-----"},
-		"rarely at the same zxid":        {"... ..- ..< ..- ..< ..- ..<", "-----CC"},
-		"a tie accuses nobody":           {"... .x- .x- .x- .x-", "-----"},
-		"a tie resolves nothing":         {"... ..- ..- ..- .x- .x-", "---CCC"},
-		"upgrade from 3.4":               {"... ..o ..o ..o oO. oO. oO.", "-------"},
-		"lost znodes during the upgrade": {"... oo- oo- oo-", "---C"},
-		"one znode less in 3.4":          {"OOO OOo OOo OOo", "---C"},
-		"another ensemble":               {"... ..L ..L ..L", "----"},
-		"evenkeel restarts":              {"... ..- E..- ..- E..-", "---CC"},
-		"mismatches, then repaired":      {"... ..m ..m ..m ..0", "---C-"},
-		"old mismatches":                 {"..m ..m ..m ... ...", "-----"},
-		"single mismatches":              {"... ..m ... ..m ... ..m", "------"},
-		"rare transactions":              {"... ..m ___ ..m ___ ..m ___", "-----CC"},
-		"a restart proves nothing":       {"... ..m ..m ..m __0 ..m", "---CCC"},
-		"all mismatch with the leader":   {"... .mm .mm .mm ...", "---A-"},
-		"mismatches in a tie":            {"... .xm .xm .xm", "----"},
-		"mntr fails":                     {"... ..m ..m ..m ..? ..m", "---CCC"},
+		"lost znodes, then repaired":       {"... ..- ..- ..- ..x ...", "---Cc-"},
+		"a stale znode":                    {"... .+. .+. .+.", "---B"},
+		"the leader has lost znodes":       {"... -.. -.. -..", "---A"},
+		"odd readings":                     {"... ..- ..- ... ..- ..- ...", "-------"},
+		"behind the others":                {"... ..< ..< ..< ..<", "-----"},
+		"rarely at the same zxid":          {"... ..- ..< ..- ..< ..- ..<", "-----CC"},
+		"a tie accuses nobody":             {"... .x- .x- .x- .x-", "-----"},
+		"a tie resolves nothing":           {"... ..- ..- ..- .x- .x-", "---CCC"},
+		"upgrade from 3.4":                 {"... ..o ..o ..o oO. oO. oO.", "-------"},
+		"lost znodes during the upgrade":   {"... oo- oo- oo-", "---C"},
+		"one znode less in 3.4":            {"OOO OOo OOo OOo", "---C"},
+		"another ensemble":                 {"... ..L ..L ..L", "----"},
+		"evenkeel restarts":                {"... ..- E..- ..- E..-", "---CC"},
+		"mismatches, then repaired":        {"... ..m ..m ..m ..0", "---C-"},
+		"old mismatches":                   {"..m ..m ..m ... ...", "-----"},
+		"single mismatches":                {"... ..m ... ..m ... ..m", "------"},
+		"rare transactions":                {"... ..m ___ ..m ___ ..m ___", "---CCCC"},
+		"a restart proves nothing":         {"... ..m ..m ..m __0 ..m", "---CCC"},
+		"all mismatch with the leader":     {"... .mm .mm .mm ...", "---A-"},
+		"mismatches in a tie":              {"... .xm .xm .xm", "----"},
+		"two bursts":                       {"... ..m ___ ___ ___ ..m ___", "-----CC"},
+		"two bursts of the leader":         {"... .mm ___ ___ .mm ___", "----AA"},
+		"two bursts, then repaired":        {"... ..m ___ ..m __x __0 ...", "---CcC-"},
+		"one burst in two samples":         {"... ..m ..m ___ ___ ___", "------"},
+		"a match between two bursts":       {"... ..m ___ ... ___ ..m ___", "-------"},
+		"a constant counter":               {"... ... ___ ... E... ___", "------"},
+		"one burst after old mismatches":   {"___ ___ ___ ..m ___", "-----"},
+		"a healthy server restarts":        {"... ..x ..0 ... x.. 0.. ...", "-------"},
+		"an election proves nothing":       {"... ..m ___ ..m e__ ___ ...", "---CCC-"},
+		"evenkeel restarts between bursts": {"... ..m E___ ..m E___ ...", "---CC-"},
+		"the other follower has no mntr":   {".?. .?m .?m .?m", "----"},
+		"mntr fails":                       {"... ..m ..m ..m ..? ..m", "---CCC"},
 	} {
 		got, _ := playData(t, time.Minute, c[0])
 		clustertest.Equal(t, name, got, c[1])
 	}
 	afterBreak, _ := playData(t, time.Hour, "... ..- ..- ..- ..- E..-")
 	clustertest.Equal(t, "the saved history has expired", afterBreak, "---CCc")
+	afterBreak, _ = playData(t, time.Hour, "... ..m ..m ___ E___ ___ E...")
+	clustertest.Equal(t, "digest mismatches outlast the saved history", afterBreak, "--CCCC-")
 	for _, script := range []string{"... ..- ..- ..- ..- ..- ...", "... ..m ..m ..m ..m ..m ..."} {
 		got, _ := playData(t, 15*time.Second, script)
 		clustertest.Equal(t, "frequent polls: "+script, got, "-------")

@@ -52,13 +52,13 @@ func NewCounters() *Counters {
 }
 
 // Restore restores the history of an earlier process before the first Observe. After a long time
-// without polls, or if a clock was wrong, only the last copies are valid.
+// without polls, or if a clock was wrong, only the last copies and the digests are valid.
 func (c *Counters) Restore(saved cluster.SavedHistory, now time.Time) {
 	if saved.LastCopies == nil {
 		c.lostBeforeUpgrade = saved.DataLoss.Topics
 	}
 	if age := now.Sub(saved.At); age < 0 || age > cluster.MaxSavedAge {
-		saved = cluster.SavedHistory{LastCopies: saved.LastCopies}
+		saved = cluster.SavedHistory{LastCopies: saved.LastCopies, Digests: saved.Digests}
 	}
 	c.before.SavedHistory = saved
 	c.electableSince = nil

@@ -26,7 +26,11 @@ func countBad(last cluster.CounterStreak, votes cluster.Votes) int {
 	}
 }
 
-// followDigests counts the samples in which digest mismatches have set a ZooKeeper server apart from most. The leader
+// burstSpacing is how far apart two samples with digest mismatches must be to count as two bursts. One burst can fall
+// into two samples in a row.
+const burstSpacing = 2 * sampleSpacing
+
+// followDigests counts the bursts of digest mismatches that have set a ZooKeeper server apart from most. The leader
 // computes the digests, so if its own data is wrong, all other servers count mismatches and the leader counts none.
 // Only a comparison over the same period shows that, so all servers are sampled together.
 func followDigests(before map[string]cluster.CounterStreak, next *cluster.Snapshot) map[string]cluster.CounterStreak {
@@ -48,16 +52,37 @@ func followDigests(before map[string]cluster.CounterStreak, next *cluster.Snapsh
 	replicas := next.Ensemble.Replicas()
 	votes := compareDigests(before, replicas)
 	for _, server := range replicas {
-		if count, isReported := server.Stats[cluster.StatDigestMismatches]; isReported {
-			bad := countBad(before[server.Name], votes[server.Name])
-			streaks[server.Name] = cluster.CounterStreak{At: next.Finished, Count: count, Zxid: server.Zxid, Bad: bad}
+		if _, isReported := server.Stats[cluster.StatDigestMismatches]; isReported {
+			streaks[server.Name] = sampleDigests(before[server.Name], server, votes[server.Name], next.Finished)
 		}
 	}
 	return streaks
 }
 
-// compareDigests divides servers into those that have counted mismatches since their last sample, and the others. A
-// server only checks digests when it applies a transaction, so the result omits those that have applied none.
+// sampleDigests adds a burst to the streak of a server that is outvoted. The streak ends when the server agrees with
+// most after a transaction, because servers only check their digests then.
+func sampleDigests(last cluster.CounterStreak, server *cluster.Server, votes cluster.Votes, now time.Time) cluster.CounterStreak {
+	next := last
+	next.At = now
+	next.Count = server.Stats[cluster.StatDigestMismatches]
+	next.Zxid = server.Zxid
+	switch {
+	case votes.IsOutvoted() && now.Sub(last.LastBad).Abs() >= burstSpacing:
+		next.Bad++
+		next.LastBad = now
+	case votes.IsConfirmed() && hasAppliedTransaction(last.Zxid, server.Zxid):
+		next.Bad = 0
+	}
+	return next
+}
+
+// hasAppliedTransaction compares two zxids of a server. An election also changes the zxid, but leaves the counter in
+// its lower 32 bits at zero.
+func hasAppliedTransaction(before, after uint64) bool {
+	return after != before && uint32(after) != 0
+}
+
+// compareDigests divides servers into those that have counted mismatches since their last sample, and the others.
 func compareDigests(before map[string]cluster.CounterStreak, servers []*cluster.Server) map[string]cluster.Votes {
 	var matching, mismatching []string
 	for _, server := range servers {
@@ -67,10 +92,9 @@ func compareDigests(before map[string]cluster.CounterStreak, servers []*cluster.
 			continue
 		}
 		mismatches, _ := growth(last, cluster.CounterStreak{Count: count})
-		switch {
-		case mismatches > 0:
+		if mismatches > 0 {
 			mismatching = append(mismatching, server.Name)
-		case server.Zxid != last.Zxid:
+		} else {
 			matching = append(matching, server.Name)
 		}
 	}
