@@ -78,11 +78,7 @@ func (s zkServer) reply(word string) string {
 			s.Mode,
 		)
 	case word == "mntr":
-		reply := "zk_version\t" + release + "\nzk_server_state\t" + s.Mode + "\nzk_znode_count\t140\n"
-		if strings.HasPrefix(release, "3.4.") || strings.HasPrefix(release, "3.5.") {
-			return reply
-		}
-		return reply + "zk_digest_mismatches_count\t0\n"
+		return "zk_version\t" + release + "\nzk_server_state\t" + s.Mode + "\nzk_znode_count\t140\n"
 	default:
 		return ""
 	}

@@ -98,6 +98,14 @@ func compareDigests(before map[string]cluster.CounterStreak, servers []*cluster.
 			matching = append(matching, server.Name)
 		}
 	}
+	// If only one server reports its counter, it can never be compared. Its mismatches still show different data.
+	if len(matching)+len(mismatching) == 1 {
+		for _, server := range servers {
+			if _, isReported := server.Stats[cluster.StatDigestMismatches]; !isReported {
+				matching = append(matching, server.Name)
+			}
+		}
+	}
 	votes := map[string]cluster.Votes{}
 	for _, name := range matching {
 		votes[name] = cluster.Votes{Same: len(matching), Other: len(mismatching)}
