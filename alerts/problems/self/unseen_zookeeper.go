@@ -50,9 +50,8 @@ func explainObstacle(d *detect.Detector, u *cluster.UnseenZooKeeper) (reason str
 	case u.Obstacle == nil:
 		return "this cluster uses ZooKeeper, and zookeeper.servers is not set", setServers
 	case u.Connect == "" && kafka.IsUnauthorized(u.Obstacle):
-		acl := advice.ACL{Operation: "DescribeConfigs", Resource: advice.Cluster}
-		return "evenkeel cannot read the brokers' zookeeper.connect, because its user lacks " + acl.String(),
-			advice.Join(grant(d, acl), advice.Or(setServers))
+		return "evenkeel cannot read the brokers' zookeeper.connect, because its user lacks " + describeBrokerConfigs.String(),
+			advice.Join(grant(d, describeBrokerConfigs), advice.Or(setServers))
 	case u.Connect == "":
 		return "evenkeel cannot read the brokers' zookeeper.connect", setServers
 	case errors.Is(u.Obstacle, cluster.ErrForeignServer):
