@@ -9,13 +9,9 @@ import (
 	"github.com/evenkeel/evenkeel/internal/util/memory"
 )
 
-const memoryFormat = 1
-
 // GroupMemory is what evenkeel remembers of a consumer group beyond the life of one process. Each embedded struct is the
 // state of a stage.
 type GroupMemory struct {
-	// Format is memoryFormat, or 0 if a release up to 05245d8 has stored the group.
-	Format int `json:"format,omitempty"`
 	// Known is the first poll that found the group, and Seen the last one.
 	Known time.Time `json:"known"`
 	Seen  time.Time `json:"seen"`
@@ -70,7 +66,7 @@ func (p *poll) newMemory(g *cluster.Group) *GroupMemory {
 	if g.InZooKeeper {
 		isNew = p.hadOldGroups
 	}
-	m := &GroupMemory{Format: memoryFormat, Known: p.now, Established: !isNew}
+	m := &GroupMemory{Known: p.now, Established: !isNew}
 	if p.now.Sub(p.previous) <= handoverTime {
 		m.ActiveSince = p.now
 		m.IsBrief = isNew
