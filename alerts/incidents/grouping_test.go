@@ -400,3 +400,22 @@ func TestLostQuorumEndsNoMissingController(t *testing.T) {
 	s.polls(time.Minute)
 	clustertest.Equal(t, "duration", s.Find(id).Headline.Duration(s.LastPoll), "at least 60 s")
 }
+
+// An incident with an alert absorbs the other one, even if that is older.
+func TestMergedIncidentHasTheEarlierStart(t *testing.T) {
+	s := newScene(t)
+	s.polls(time.Minute)
+	older := s.down(1, alert.BrokerDown)
+	older.OrEarlier = true
+	s.polls(time.Minute, older)
+	paged := s.down(2, alert.Offline)
+	s.polls(2*time.Minute, older, paged)
+	id := s.newest().ID
+	paged.Nodes = []string{"1"}
+	s.polls(time.Minute, older, paged)
+	clustertest.Equal(t, "incidents", s.count(), 1)
+	in := s.newest()
+	clustertest.Equal(t, "ID", in.ID, id)
+	clustertest.Equal(t, "start", in.Start, older.Since)
+	clustertest.Equal(t, "may be older", in.OrEarlier, true)
+}
