@@ -1,9 +1,11 @@
 package incidents
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/alerts/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/test/util/clustertest"
 )
@@ -33,5 +35,44 @@ func TestProblemWithoutRecordedOwner(t *testing.T) {
 	for owner, want := range map[string]int{"a": 1, "b": 0} {
 		got := (&Filter{Owner: owner, Ownership: oneOwner("a")}).narrow(in)
 		clustertest.Equal(t, "problems of "+owner, len(got.Problems), want)
+	}
+}
+
+// lagOf archives an incident of a group that belongs to an owner.
+func (s *scene) lagOf(owner string) {
+	snapshot := s.snapshot([]cluster.Problem{s.problem(cluster.GroupKey("g"), alert.Lagging, "g is lagging")})
+	snapshot.Owners.Groups = map[string]string{"g": owner}
+	s.observe(snapshot)
+	s.at += time.Minute
+	s.polls(time.Minute)
+	s.at += maxPause
+	s.polls(time.Minute)
+}
+
+func TestListDecodesNoIncidentOfOtherOwners(t *testing.T) {
+	s := newScene(t)
+	s.polls(time.Minute, s.down(1, alert.BrokerDown))
+	s.lagOf("payments")
+	s.lagOf("search")
+	for _, when := range []string{"as archived", "as restored"} {
+		f := Filter{Owner: "payments"}
+		var decoded []bool
+		for i := range s.archive.all {
+			decoded = append(decoded, f.mayMatch(&s.archive.all[i]))
+		}
+		clustertest.Equal(t, "decoded "+when, fmt.Sprint(decoded), "[true true false]")
+		clustertest.Equal(t, "listed "+when, len(s.List(f).Incidents), 2)
+		s.restart(0)
+	}
+}
+
+// BenchmarkListOfOwner lists the history of one team out of 50.
+func BenchmarkListOfOwner(b *testing.B) {
+	s := newScene(b)
+	for i := range 1000 {
+		s.lagOf(fmt.Sprint("team ", i%50))
+	}
+	for b.Loop() {
+		s.List(Filter{Owner: "team 7"})
 	}
 }
