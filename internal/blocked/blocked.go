@@ -8,20 +8,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-const (
-	// MaxPerBroker is how many threads of a broker one kind of request may block until something shows a recovery. A
-	// broker has eight by default.
-	MaxPerBroker = 2
-	// RetryDelay is how long a request is held back once that many are unanswered.
-	RetryDelay = 15 * time.Minute
-	// MaxAge is when an unanswered request is forgotten.
-	MaxAge = 7 * 24 * time.Hour
-	// AnswerTime is how long a healthy broker may need to answer.
-	AnswerTime = 3 * time.Second
-	// TurnInterval is how often a process checks the limit again while requests within their AnswerTime use it up.
-	TurnInterval = 50 * time.Millisecond
-)
-
 // Requests contains the unanswered requests to the brokers of one cluster.
 type Requests struct {
 	TopicConfigs TopicConfigs `json:"topic_configs,omitzero"`

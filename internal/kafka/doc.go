@@ -43,7 +43,7 @@
 // still blocked 200 ms later, it is abandoned, and the connection cannot be used until it
 // returns (see [ErrAbandoned]).
 //
-// Each broker has two connections, one of them only for probes. They are kept open between
-// calls and reopened if the broker closed them. If [Options.Lost] is set, the idle probe
-// connection is monitored, which detects a killed broker within milliseconds.
+// Each broker has one connection for probes, one for requests that need its disks, and one for everything
+// else. They are kept open between calls and reopened if the broker closed them. If [Options.Lost]
+// is set, the idle probe connection is monitored, which detects a killed broker within milliseconds.
 package kafka

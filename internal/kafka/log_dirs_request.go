@@ -3,97 +3,82 @@ package kafka
 import (
 	"context"
 	"fmt"
-	"net"
-	"sync/atomic"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// maxLogDirsOpen is the deadline of a repeated request, whose response shows that the disk has recovered.
-const maxLogDirsOpen = 7 * 24 * time.Hour
-
-// logDirsRequest is a running DescribeLogDirs request.
+// logDirsRequest is a DescribeLogDirs request that may outlast its caller.
 type logDirsRequest struct {
-	conn   *persistentConn
-	cancel context.CancelFunc
-	done   chan struct{}
-	// sentTo is nil until the connection is ready.
-	sentTo atomic.Pointer[net.Addr]
+	started time.Time
+	cancel  context.CancelFunc
+	done    chan struct{}
 }
 
-// requestLogDirs avoids using up the threads of a broker with a hung disk, where each request blocks one. After a
-// timeout, the next request outlasts ctx on a connection of its own, until the [ThreadLimit] allows another one.
+// requestLogDirs sends a request if the [ThreadLimit] allows it. The request stays open after ctx has ended, because a
+// late response lifts the limit.
 func (c *Client) requestLogDirs(ctx context.Context, n Node) (*kmsg.DescribeLogDirsResponse, error) {
 	b := c.broker(n)
-	open := b.openLogDirs.Load()
-	unanswered := 0
-	err := c.opts.ThreadLimit.awaitTurn(ctx, DiskUsage, n.ID, func() (err error) {
-		unanswered, err = c.opts.ThreadLimit.Check(DiskUsage, n.ID)
+	err := c.opts.ThreadLimit.awaitTurn(ctx, DiskUsage, n.ID, func() error {
+		_, err := c.opts.ThreadLimit.Check(DiskUsage, n.ID)
 		return err
 	})
-	if err != nil && !c.hasMoved(n, open) {
+	if err == nil {
+		err = b.diskConn.cfg.throttle.wait(ctx)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("%s: %w", n, err)
 	}
-	if open != nil {
-		open.cancel()
-		<-open.done
+	// The last request may still hold the connection, for example if an operator has lifted the limit.
+	if last := b.lastLogDirs.Load(); last != nil {
+		last.cancel()
+		<-last.done
 	}
-	// Another server has the broker's address now.
-	if err != nil {
-		c.opts.ThreadLimit.Reset(DiskUsage, n.ID)
-	}
-	if unanswered == 0 {
-		return c.sendLogDirs(ctx, n, &logDirsRequest{conn: b.requestConn})
-	}
-	return c.repeatLogDirs(ctx, b, n)
-}
 
-func (c *Client) hasMoved(n Node, open *logDirsRequest) bool {
-	if open == nil || c.opts.HasMoved == nil {
-		return false
-	}
-	peer := open.sentTo.Load()
-	return peer != nil && c.opts.HasMoved(n.key().addr, *peer)
-}
-
-// repeatLogDirs sends a request that stays open after ctx has ended.
-func (c *Client) repeatLogDirs(ctx context.Context, b *brokerState, n Node) (*kmsg.DescribeLogDirsResponse, error) {
-	lasting, cancel := context.WithTimeout(context.WithoutCancel(ctx), maxLogDirsOpen)
-	done := make(chan struct{})
-	request := &logDirsRequest{conn: b.logDirsConn, cancel: cancel, done: done}
-	b.openLogDirs.Store(request)
+	lasting, cancel := context.WithTimeout(context.WithoutCancel(ctx), MaxDiskWait)
+	request := &logDirsRequest{started: time.Now(), cancel: cancel, done: make(chan struct{})}
+	b.lastLogDirs.Store(request)
 	var response *kmsg.DescribeLogDirsResponse
-	var err error
 	go func() {
-		response, err = c.sendLogDirs(lasting, n, request)
-		cancel()
-		b.openLogDirs.Store(nil)
-		close(done)
+		defer close(request.done)
+		defer cancel()
+		response, err = c.sendLogDirs(lasting, n, b.diskConn)
 	}()
 	select {
-	case <-done:
+	case <-request.done:
 		return response, err
 	case <-ctx.Done():
 	case <-time.After(timeLeft(ctx)):
 	}
-	if request.sentTo.Load() == nil {
-		cancel()
-	}
 	return nil, fmt.Errorf("%s: no response to DescribeLogDirs: %w", n, context.DeadlineExceeded)
 }
 
-func (c *Client) sendLogDirs(ctx context.Context, n Node, r *logDirsRequest) (*kmsg.DescribeLogDirsResponse, error) {
+func (c *Client) sendLogDirs(ctx context.Context, n Node, to *persistentConn) (*kmsg.DescribeLogDirsResponse, error) {
 	request := kmsg.NewPtrDescribeLogDirsRequest()
-	response, err := callBroker(ctx, c, n, r.conn, apiName(request), func(conn *brokerConn) (kmsg.Response, error) {
+	response, err := callBroker(ctx, c, n, to, apiName(request), func(conn *brokerConn) (kmsg.Response, error) {
 		if err := conn.prepare(request, versionRange{newest: 5}); err != nil {
 			return nil, err
 		}
-		return sendWithinLimit(ctx, c, DiskUsage, n.ID, func() (kmsg.Response, error) {
-			r.sentTo.Store(new(conn.socket.RemoteAddr()))
-			return conn.send(request)
-		})
+		return sendWithinLimit(ctx, c, DiskUsage, n.ID, func() (kmsg.Response, error) { return conn.send(request) })
 	})
 	dirs, _ := response.(*kmsg.DescribeLogDirsResponse)
 	return dirs, err
+}
+
+// finishLogDirs gives healthy brokers the time to respond. A request that is cut off counts as unanswered, so the next
+// process could not read the broker's disks.
+func (c *Client) finishLogDirs() {
+	c.mu.Lock()
+	brokers := slices.Collect(maps.Values(c.brokers))
+	c.mu.Unlock()
+	for _, b := range brokers {
+		if last := b.lastLogDirs.Load(); last != nil {
+			select {
+			case <-last.done:
+			case <-time.After(answerTime - time.Since(last.started)):
+			}
+		}
+	}
 }

@@ -31,7 +31,7 @@ const (
 // The node must be the leader. If the connection is lost, the log may get the message twice. The message has
 // no timestamp, because brokers reject one that is far from their own clock.
 func (c *Client) Produce(ctx context.Context, n Node, topic string, partition int32, key, value []byte) (offset int64, err error) {
-	return callBroker(ctx, c, n, c.broker(n).requestConn, kmsg.Produce.Name(), func(conn *brokerConn) (int64, error) {
+	return callBroker(ctx, c, n, c.broker(n).diskConn, kmsg.Produce.Name(), func(conn *brokerConn) (int64, error) {
 		version, err := conn.apiVersions.pick(kmsg.Produce.Int16(), versionRange{newest: 3})
 		if err != nil {
 			return 0, err

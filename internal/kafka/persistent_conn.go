@@ -22,6 +22,8 @@ type persistentConn struct {
 	backoff    *retry.Backoff
 	onIdentity func(Identity) // called with the broker's identity after each connect
 	onClosed   func()         // called when the idle connection was closed; nil disables monitoring
+	// setupTimeout, if set, limits the time before a request is sent.
+	setupTimeout time.Duration
 
 	sem       chan struct{} // held by the running call, which owns conn and idleWatch
 	conn      *brokerConn   // nil if not connected
@@ -101,13 +103,7 @@ func callOnce[T any](ctx context.Context, p *persistentConn, api string, do func
 	if err := ctx.Err(); err != nil {
 		return value, describeError(ctx, api, started, err)
 	}
-	if err := p.cfg.throttle.wait(ctx); err != nil {
-		return value, err
-	}
-	if err := p.open(ctx); err != nil {
-		return value, err
-	}
-	if err := p.cfg.throttle.wait(ctx); err != nil { // as responses may have asked for while connecting
+	if err := p.setUp(ctx); err != nil {
 		return value, err
 	}
 	started = time.Now()
@@ -122,6 +118,23 @@ func callOnce[T any](ctx context.Context, p *persistentConn, api string, do func
 		p.dropConn()
 	}
 	return value, err
+}
+
+// setUp connects if necessary, and waits until the broker accepts requests.
+func (p *persistentConn) setUp(ctx context.Context) error {
+	if p.setupTimeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, p.setupTimeout)
+		defer cancel()
+	}
+	if err := p.cfg.throttle.wait(ctx); err != nil {
+		return err
+	}
+	if err := p.open(ctx); err != nil {
+		return err
+	}
+	// The responses while connecting may have asked for another wait.
+	return p.cfg.throttle.wait(ctx)
 }
 
 // recoverPanic returns a panic in do as an error.

@@ -1,14 +1,11 @@
 package kafka
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"maps"
 	"os"
-	"slices"
 	"sync"
 	"time"
 
@@ -26,41 +23,42 @@ const (
 	DiskWrite
 )
 
+// maxUnanswered is how many threads of a broker each kind may block. The probe needs a second write, because it writes
+// every second, and so loses one in every network outage.
+var maxUnanswered = [...]int{DiskUsage: 1, DiskWrite: 2}
+
 const (
-	// maxUnanswered is how many threads one kind of request may block if the disks only seem to have recovered, and
-	// maxBlocked is the same for both kinds together. The default is eight.
-	maxUnanswered = blocked.MaxPerBroker + 1
-	maxBlocked    = 5
 	// A request that fails within rejectionTime was rejected, and is not waiting for a disk.
 	rejectionTime = time.Second
+	// answerTime is how long a healthy broker may need to answer.
+	answerTime = 3 * time.Second
+	// turnInterval is how often a process checks whether the request of another process has been answered.
+	turnInterval = 50 * time.Millisecond
+	// diskSetupTimeout limits connecting for a [DiskRequest], which has a long deadline for its response.
+	diskSetupTimeout = 15 * time.Second
 )
 
-// ErrWithheld means that a [DiskRequest] was not sent, to protect the broker. Its [Status] is a timeout.
-var ErrWithheld = errors.New("request not sent, because earlier ones may still be blocking I/O threads")
+// MaxDiskWait is how long a [DiskRequest] stays open, so that its late response shows that the disk has recovered.
+const MaxDiskWait = 7 * 24 * time.Hour
 
-// ThreadLimit counts each broker's requests since its last response of the same kind. Closing a connection does not
-// free a thread, so the counts outlast connections and clients. It is safe for concurrent use, but a broker must get
-// only one request of a kind at a time.
+// ErrWithheld means that a [DiskRequest] was not sent, to protect the broker. Its [Status] is a timeout.
+var ErrWithheld = errors.New("request not sent, because an earlier one may still be blocking an I/O thread")
+
+// ThreadLimit counts each broker's unanswered requests until the broker answers one of the same kind, or restarts.
+// Neither time nor closing a connection frees a thread, so the counts outlast connections and clients. It is safe for
+// concurrent use.
 type ThreadLimit struct {
 	mu     sync.Mutex
 	counts [DiskWrite + 1]map[int32]cluster.Unanswered
-	// store has the counts of [DiskUsage], if it is set. Only one instance runs the probe, so writes are not shared.
+	// store has the counts of [DiskUsage], if it is set. Commands do not run the probe, so writes are not shared.
 	store     *blocked.Store
 	clusterID string
-	// ends contains the sums of the last poll for the brokers with unanswered requests. Only Observe uses it.
-	ends map[int32]cluster.EndSum
 }
 
-// Share moves the counts of [DiskUsage] to a store.
+// Share keeps the counts of [DiskUsage] in a store. It must be called before the first such request.
 func (l *ThreadLimit) Share(store *blocked.Store, clusterID string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.store == nil && len(l.counts[DiskUsage]) > 0 {
-		store.Update(clusterID, func(r *blocked.Requests) {
-			maps.Copy(l.counts[DiskUsage], r.LogDirs)
-			r.LogDirs = maps.Clone(l.counts[DiskUsage])
-		})
-	}
 	l.store = store
 	l.clusterID = clusterID
 }
@@ -73,7 +71,6 @@ func (l *ThreadLimit) update(kind DiskRequest, change func(counts map[int32]clus
 		counts := map[int32]cluster.Unanswered{}
 		maps.Copy(counts, current)
 		l.counts[kind] = counts
-		maps.DeleteFunc(counts, func(_ int32, u cluster.Unanswered) bool { return time.Since(u.Last) >= blocked.MaxAge })
 		change(counts)
 		maps.DeleteFunc(counts, func(_ int32, u cluster.Unanswered) bool { return u.Count == 0 })
 	}
@@ -101,79 +98,40 @@ func (l *ThreadLimit) Save(kind DiskRequest) map[int32]cluster.Unanswered {
 	return maps.Clone(l.counts[kind])
 }
 
-// Observe forgets the brokers that were removed, and the requests to those that have restarted since. It notes which
-// of the others are writing messages.
+// Observe forgets the requests to brokers that have restarted or were removed.
 func (l *ThreadLimit) Observe(s *cluster.Snapshot) {
-	before := l.ends
-	l.ends = map[int32]cluster.EndSum{}
 	for _, kind := range []DiskRequest{DiskUsage, DiskWrite} {
 		if len(l.Save(kind)) == 0 {
 			continue
 		}
 		l.update(kind, func(counts map[int32]cluster.Unanswered) {
-			for id, u := range counts {
-				u = forgetEnded(s, id, u)
-				// Only the last request waits for writes.
-				if u.Count == blocked.MaxPerBroker {
-					l.ends[id] = sumOfEnds(s, id)
-					u = noteWrites(u, cmp.Or(before[id], u.Ends), l.ends[id], s.Finished)
-				}
-				counts[id] = u
-			}
+			maps.DeleteFunc(counts, func(id int32, u cluster.Unanswered) bool { return hasExitedSince(s, id, u.Last) })
 		})
 	}
 }
 
-func forgetEnded(s *cluster.Snapshot, id int32, u cluster.Unanswered) cluster.Unanswered {
-	switch b := s.Broker(id); {
-	case b == nil && s.Registrations.OK():
-		return cluster.Unanswered{}
-	case b == nil, !b.Probe.Connected.After(u.First):
-		// A broker that has kept its connection has only registered again.
-	case s.Starts[cluster.NodeName(id)].After(u.Last):
-		// A request may have gone to the new process before a poll found the restart.
-		return cluster.Unanswered{Count: 1, First: s.Finished, Last: s.Finished}
+// hasExitedSince reports whether the broker process that received a request is gone.
+func hasExitedSince(s *cluster.Snapshot, broker int32, sent time.Time) bool {
+	b := s.Broker(broker)
+	if b == nil {
+		return s.Registrations.OK()
 	}
-	return u
+	// The process that responds on an older connection has received the request, even if it has registered since.
+	if !b.Probe.Connected.After(sent) {
+		return false
+	}
+	return s.Starts[cluster.NodeName(broker)].After(sent)
 }
 
-func noteWrites(u cluster.Unanswered, before, now cluster.EndSum, at time.Time) cluster.Unanswered {
-	if now.Partitions == before.Partitions && now.Sum > before.Sum {
-		u.Written = at
-	}
-	u.Ends = now
-	return u
-}
-
-// sumOfEnds returns a sum that rises when a broker writes messages. It is unknown while one of the broker's replicas is
-// out of sync, which may be on another disk.
-func sumOfEnds(s *cluster.Snapshot, broker int32) (ends cluster.EndSum) {
-	metadata, ok := s.Metadata.Get()
-	if !ok {
-		return cluster.EndSum{}
-	}
-	for t, p := range metadata.Partitions() {
-		switch {
-		case !slices.Contains(p.Replicas, broker):
-		case !p.InISR(broker):
-			return cluster.EndSum{}
-		case p.End.Known():
-			ends.Partitions += crc32.ChecksumIEEE(fmt.Append(nil, t.Name, "-", p.ID))
-			ends.Sum += p.End.Int()
-		}
-	}
-	return ends
-}
-
-// awaitTurn repeats try while it is refused because of requests that other processes have only just sent.
+// awaitTurn repeats try while it is refused because of a request that another process has only just sent.
 func (l *ThreadLimit) awaitTurn(ctx context.Context, kind DiskRequest, broker int32, try func() error) error {
 	for {
 		err := try()
 		if err == nil || kind != DiskUsage {
 			return err
 		}
-		isRecent := time.Since(l.Save(kind)[broker].Last).Abs() < blocked.AnswerTime
-		if !isRecent || !timeouts.Sleep(ctx, blocked.TurnInterval) {
+		isRecent := time.Since(l.Save(kind)[broker].Last).Abs() < answerTime
+		if !isRecent || !timeouts.Sleep(ctx, turnInterval) {
 			return err
 		}
 	}
@@ -181,19 +139,12 @@ func (l *ThreadLimit) awaitTurn(ctx context.Context, kind DiskRequest, broker in
 
 // Check returns a broker's count, and an error if no request may be sent now.
 func (l *ThreadLimit) Check(kind DiskRequest, broker int32) (unanswered int, err error) {
-	l.update(kind, func(counts map[int32]cluster.Unanswered) {
-		unanswered = counts[broker].Count
-		err = l.checkLocked(kind, broker)
-	})
-	return unanswered, err
+	l.update(kind, func(counts map[int32]cluster.Unanswered) { unanswered = counts[broker].Count })
+	return unanswered, checkCount(kind, unanswered)
 }
 
-func (l *ThreadLimit) checkLocked(kind DiskRequest, broker int32) error {
-	u := l.counts[kind][broker]
-	total := l.counts[DiskUsage][broker].Count + l.counts[DiskWrite][broker].Count
-	// The last request is the last chance to notice a recovery. The page cache takes writes in the first minutes of a hang.
-	lacksWrites := u.Count == blocked.MaxPerBroker && u.Written.Sub(u.Last) < blocked.RetryDelay
-	if lacksWrites || u.Count >= maxUnanswered || total >= maxBlocked {
+func checkCount(kind DiskRequest, unanswered int) error {
+	if unanswered >= maxUnanswered[kind] {
 		return fmt.Errorf("%w: %w", ErrWithheld, os.ErrDeadlineExceeded)
 	}
 	return nil
@@ -208,9 +159,9 @@ func (l *ThreadLimit) Reset(kind DiskRequest, broker int32) {
 func (l *ThreadLimit) add(kind DiskRequest, broker int32, sent time.Time) (before cluster.Unanswered, err error) {
 	l.update(kind, func(counts map[int32]cluster.Unanswered) {
 		before = counts[broker]
-		err = l.checkLocked(kind, broker)
+		err = checkCount(kind, before.Count)
 		if err == nil {
-			counts[broker] = cluster.Unanswered{Count: before.Count + 1, First: cmp.Or(before.First, sent), Last: sent}
+			counts[broker] = cluster.Unanswered{Count: before.Count + 1, Last: sent}
 		}
 	})
 	return before, err

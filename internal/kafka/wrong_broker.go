@@ -32,6 +32,7 @@ func (c *Client) countNotLeader(n Node, denied bool) {
 	if count%maxNotLeader == 0 {
 		b.probeConn.mustReconnect.Store(true)
 		b.requestConn.mustReconnect.Store(true)
+		b.diskConn.mustReconnect.Store(true)
 	}
 }
 

@@ -56,9 +56,9 @@ func TestProbeLeavesThreads(t *testing.T) {
 	}
 	stacks, err := exec.CommandContext(t.Context(), "jstack", fmt.Sprint(c.Broker(0).PID())).Output()
 	must(t, err)
-	for _, handler := range []string{"handleProduceRequest", "handleDescribeLogDirsRequest"} {
-		if blocked := strings.Count(string(stacks), "KafkaApis."+handler+"("); blocked != 2 {
-			t.Errorf("%d threads are in %s, want 2", blocked, handler)
+	for handler, want := range map[string]int{"handleProduceRequest": 2, "handleDescribeLogDirsRequest": 1} {
+		if blocked := strings.Count(string(stacks), "KafkaApis."+handler+"("); blocked != want {
+			t.Errorf("%d threads are in %s, want %d", blocked, handler, want)
 		}
 	}
 	t.Logf("%d of 8 threads are busy", strings.Count(string(stacks), "KafkaApis.handle("))
