@@ -120,7 +120,14 @@ func hasExitedSince(s *cluster.Snapshot, broker int32, sent time.Time) bool {
 	if !b.Probe.Connected.After(sent) {
 		return false
 	}
-	return s.Starts[cluster.NodeName(broker)].After(sent)
+	if s.Starts[cluster.NodeName(broker)].After(sent) {
+		return true
+	}
+	if b.Registration == nil {
+		return false
+	}
+	// ZooKeeper also shows a restart that no poll has seen. If its clock is ahead, this must not apply to every request.
+	return b.Registration.Registered.After(sent) && b.Registration.Registered.Before(s.Finished)
 }
 
 // awaitTurn repeats try while it is refused because of a request that another process has only just sent.
