@@ -222,6 +222,10 @@ func (g *threadGuard) topicConfigs(
 	if !r.ReadsZooKeeperUnseen(n) {
 		return r.Kafka.TopicConfigs(ctx, n, topics, keys...)
 	}
+	// The request outlasts its context, so it would be sent although nobody waits for it.
+	if err := ctx.Err(); err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", n, err)
+	}
 	q := start(ctx, r.Kafka, n, topics, keys)
 	select {
 	case <-q.done:
@@ -229,6 +233,15 @@ func (g *threadGuard) topicConfigs(
 		g.settle(r, q)
 		return q.values, q.refused, q.err
 	case <-ctx.Done():
+	}
+	// A shutdown must not make a request that a healthy broker is about to answer count as lost.
+	if errors.Is(ctx.Err(), context.Canceled) && q.sent.Load() != nil {
+		select {
+		case <-q.done:
+			g.settle(r, q)
+			return q.values, q.refused, q.err
+		case <-time.After(rejectionTime):
+		}
 	}
 	if q.sent.Load() == nil {
 		q.cancel()
