@@ -63,7 +63,7 @@ func (t *truth) mayHaveHiddenReplicas(b *broker) bool {
 func (t *truth) observeMode(b *broker, known *brokerTruth) {
 	known.isSeenInKRaft = known.isSeenInKRaft || t.hasLastedAPoll(known.kraftSince)
 	known.kraftSince = since(known.kraftSince, b.IsReachable() && !b.UsesZooKeeper())
-	t.allow(!known.isSeenInKRaft && (t.IsZooKeeperConfigured || t.mayFindZooKeeper()) && !t.ZooKeeper.HasMajority(), "ZooKeeperQuorumLost")
+	t.allow(!known.isSeenInKRaft && t.mayWatchServers() && !t.ZooKeeper.HasMajority(), "ZooKeeperQuorumLost")
 }
 
 func (t *truth) hasLastedAPoll(start time.Time) bool {

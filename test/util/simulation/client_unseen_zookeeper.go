@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -45,16 +46,19 @@ func (c *client) AwaitTopicConfigs(
 		onSend()
 	}
 	for mustWait {
-		if !timeouts.Sleep(ctx, retryInterval) {
-			return nil, nil, fmt.Errorf("%s: %w", n, ctx.Err())
-		}
+		timeouts.Sleep(ctx, retryInterval)
 		c.Lock()
-		err := c.awaitZooKeeper(b, topics, sent)
+		err := cmp.Or(ctx.Err(), c.awaitZooKeeper(b, topics, sent))
+		mustWait = errors.Is(err, ErrHangs)
+		isLost := err != nil && !mustWait
+		c.RequestWaited = time.Now()
+		if isLost {
+			c.RequestLost = time.Now()
+		}
 		c.Unlock()
-		if errors.Is(err, io.EOF) {
+		if isLost {
 			return nil, nil, fmt.Errorf("%s: %w", n, err)
 		}
-		mustWait = errors.Is(err, ErrHangs)
 	}
 	return c.TopicConfigs(ctx, n, topics)
 }
