@@ -113,13 +113,21 @@ func pollsFor(ctx context.Context, watcher *watch.Watcher, q commands.RestartQue
 	return func(notBefore time.Time) (*cluster.Snapshot, error) {
 		if hasConfigs || q.IsRepeated {
 			s, err := poll(notBefore, false)
-			if err != nil || hasConfigs || q.Evaluate(s).Verdict != cluster.Healthy {
+			if err != nil || hasConfigs {
 				return s, err
+			}
+			if q.Evaluate(s).Verdict != cluster.Healthy && !hasLostConfigRequest(s) {
+				return s, nil
 			}
 		}
 		hasConfigs = true
 		return poll(notBefore, true)
 	}
+}
+
+// hasLostConfigRequest reports whether only a new request for topic configs can show that ZooKeeper works.
+func hasLostConfigRequest(s *cluster.Snapshot) bool {
+	return s.UnseenZooKeeper != nil && s.UnseenZooKeeper.Configs.IsLost()
 }
 
 func parseRestartQuestion(r *http.Request) (q commands.RestartQuestion, err error) {

@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/evenkeel/evenkeel/exporter/commands"
 	"github.com/evenkeel/evenkeel/internal/blocked"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -97,7 +98,10 @@ func TestTopicConfigsResume(t *testing.T) {
 		"topic":         func(o *oneFlag) { o.change(func() { o.CreateTopic("new", 1, 3) }) },
 		"found":         func(o *oneFlag) { o.change(func() { o.IsZooKeeperOutOfReach = false }) },
 		"restart check": func(o *oneFlag) { o.approvesRestart() },
-		"advice":        func(o *oneFlag) { _ = os.Remove(filepath.Join(filepath.Dir(o.stateFile), blocked.FileName)) },
+		"waiting restart check": func(o *oneFlag) {
+			_, _ = pollsFor(o.t.Context(), o.e.currentWatchers()[0], commands.RestartQuestion{IsRepeated: true}, true)(time.Now())
+		},
+		"advice": func(o *oneFlag) { _ = os.Remove(filepath.Join(filepath.Dir(o.stateFile), blocked.FileName)) },
 		"topic during a restart": func(o *oneFlag) {
 			o.stop()
 			o.change(func() { o.CreateTopic("new", 1, 3) })

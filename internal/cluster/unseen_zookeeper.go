@@ -36,6 +36,9 @@ type ConfigReads struct {
 	IsPending bool
 }
 
+// IsLost reports whether a request is unanswered, and its answer can no longer arrive.
+func (c *ConfigReads) IsLost() bool { return len(c.Unanswered) > 0 && !c.IsPending }
+
 // FoundZooKeeper is what evenkeel has learned from a broker's zookeeper.connect. Each server is in one of the lists.
 type FoundZooKeeper struct {
 	// Broker is the one whose config was read. Others may name other servers, such as the one on their own host.

@@ -80,7 +80,7 @@ func checkUnreadConfigs(d *detect.Detector) {
 	}
 	p := cluster.Problem{Severity: cluster.SeverityInfo, Visibility: true}
 	switch reads := s.UnseenZooKeeper.Configs; {
-	case len(reads.Unanswered) > 0 && !reads.IsPending:
+	case reads.IsLost():
 		p.Text = "evenkeel has stopped reading topic configs"
 		p.Reason = fmt.Sprintf("a request from %s was never answered, and each further one would block a thread of a broker if ZooKeeper is down",
 			humanize.InUTC(reads.Since))

@@ -227,21 +227,10 @@ func (g *threadGuard) topicConfigs(
 		return nil, nil, fmt.Errorf("%s: %w", n, err)
 	}
 	q := start(ctx, r.Kafka, n, topics, keys)
-	select {
-	case <-q.done:
+	if g.await(ctx, r, q) {
 		g.hasRead = g.hasRead || len(q.values) > 0
 		g.settle(r, q)
 		return q.values, q.refused, q.err
-	case <-ctx.Done():
-	}
-	// A shutdown must not make a request that a healthy broker is about to answer count as lost.
-	if errors.Is(ctx.Err(), context.Canceled) && q.sent.Load() != nil {
-		select {
-		case <-q.done:
-			g.settle(r, q)
-			return q.values, q.refused, q.err
-		case <-time.After(rejectionTime):
-		}
 	}
 	if q.sent.Load() == nil {
 		q.cancel()
@@ -252,6 +241,25 @@ func (g *threadGuard) topicConfigs(
 		g.addUnanswered(r, q)
 	}
 	return nil, nil, fmt.Errorf("%s: no response to DescribeConfigs: %w", n, ctx.Err())
+}
+
+// await reports whether a request has ended before the context. Even a shutdown waits for a quick answer, so that the
+// request does not count as lost. A slow one is recorded at once, in case the process is killed.
+func (g *threadGuard) await(ctx context.Context, r *round.Round, q *request) (hasEnded bool) {
+	select {
+	case <-q.done:
+		return true
+	case <-time.After(rejectionTime):
+	}
+	if q.sent.Load() != nil {
+		g.addUnanswered(r, q)
+	}
+	select {
+	case <-q.done:
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }
 
 // start takes the client instead of the round, so that the request does not keep a snapshot in memory.
