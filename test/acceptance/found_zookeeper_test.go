@@ -32,7 +32,7 @@ func awaitSameView(found, configured *program, what string, want ...string) {
 				lines = append(lines, fmt.Sprint(series, " ", s.values[series]))
 			}
 		}
-		for _, problem := range p.status().Troubles {
+		for _, problem := range p.onlyCluster().Troubles {
 			for _, a := range problem.Alerts {
 				lines = append(lines, a.Name+": "+problem.Text)
 			}
