@@ -89,8 +89,8 @@ func TestPageDatesRestartAnswers(t *testing.T) {
 	healthy := e.watchers[0].LastComplete()
 	publish := func(oldest time.Time, isOutdated bool) {
 		s := new(*healthy)
-		s.OldestConfigs = oldest
-		s.HasOutdatedConfigs = isOutdated
+		s.ConfigAge.Oldest = oldest
+		s.ConfigAge.IsOutdated = isOutdated
 		e.watchers[0].Handle(analysis.Result{Snapshot: s})
 	}
 	publish(time.Time{}, false)

@@ -296,7 +296,7 @@ func TestCommandsSpareUnseenZooKeeper(t *testing.T) {
 			o.setZooKeeper(false)
 			p := o.newCommand(&blocked.Store{})
 			p.Scope = scope
-			if s := p.Check(t.Context()); s.LeaderRebalance == nil {
+			if s := p.Check(t.Context()); s.BrokerConfigs.LeaderRebalance == nil {
 				t.Errorf("scope %d: the broker configs were not read", scope)
 			}
 			o.wantBlockedThreads(0)

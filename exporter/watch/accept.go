@@ -27,7 +27,7 @@ func (w *Watcher) AcceptCluster(ctx context.Context) (id string, err error) {
 	}
 	_, err = w.pollAfter(ctx, func() {
 		w.analysis.Accept(id)
-		if s.OtherCluster != nil {
+		if s.Bootstrap.OtherCluster != nil {
 			w.reader.FollowBootstrap()
 		}
 	})
@@ -35,7 +35,7 @@ func (w *Watcher) AcceptCluster(ctx context.Context) (id string, err error) {
 		return "", err
 	}
 	// If both clusters have the same ID, the loss of the former topics can only be accepted once a poll has found it.
-	if s.OtherCluster != nil && id == s.LastClusterID {
+	if s.Bootstrap.OtherCluster != nil && id == s.LastClusterID {
 		_, err := w.pollAfter(ctx, func() {
 			w.analysis.Accept(id)
 			// The problem only resolves once an address is known to lead to the watched cluster.
@@ -52,12 +52,12 @@ func (w *Watcher) AcceptCluster(ctx context.Context) (id string, err error) {
 }
 
 func acceptableID(s *cluster.Snapshot) (string, error) {
-	switch other := s.OtherCluster; {
+	switch other := s.Bootstrap.OtherCluster; {
 	case other != nil && other.IsPinnedByZooKeeper:
 		return "", errPinned
 	case other != nil:
 		return other.ID, nil
-	case !s.Reachable(), !s.Metadata.OK(), s.ZooKeeperUnread:
+	case !s.Reachable(), !s.Metadata.OK(), s.ZooKeeper.IsUnread:
 		// This is also the state in which brokers refuse to join a cluster that has really lost its metadata.
 		return "", errNotRunning
 	case s.LostMetadata == nil:

@@ -47,9 +47,9 @@ type Leadership struct {
 // ReplicaLagTime returns replica.lag.time.max.ms, or its default if the brokers do not report it.
 func ReplicaLagTime(s *Snapshot) time.Duration {
 	if s.IsOlderThan("2.5") {
-		return cmp.Or(s.ReplicaLagTime, 10*time.Second)
+		return cmp.Or(s.BrokerConfigs.ReplicaLagTime, 10*time.Second)
 	}
-	return cmp.Or(s.ReplicaLagTime, 30*time.Second)
+	return cmp.Or(s.BrokerConfigs.ReplicaLagTime, 30*time.Second)
 }
 
 // MaxTrialPeriod is how long a trial waits for a high watermark to advance if the broker has traffic, and its

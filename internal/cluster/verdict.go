@@ -75,7 +75,7 @@ func (s *Snapshot) isFault(p *Problem) bool {
 // reports it.
 func (s *Snapshot) IsStatusKnown() bool {
 	metadata, ok := s.Metadata.Get()
-	if !s.Registrations.OK() || !ok || s.ZooKeeperUnread || s.Summary == nil || !s.Reachable() {
+	if !s.Registrations.OK() || !ok || s.ZooKeeper.IsUnread || s.Summary == nil || !s.Reachable() {
 		return false
 	}
 	return s.Summary.StatesKnown || metadata.LeadersOnly

@@ -14,7 +14,7 @@ const balancerPeriod = 6 * time.Minute
 // isBalancerOff reports whether Kafka's own balancer is known to be off. It is on by default, and the setting cannot be
 // read on dedicated controllers.
 func isBalancerOff(s *cluster.Snapshot) bool {
-	return s != nil && s.LeaderRebalance != nil && !*s.LeaderRebalance
+	return s != nil && s.BrokerConfigs.LeaderRebalance != nil && !*s.BrokerConfigs.LeaderRebalance
 }
 
 // isBalancerOverdue reports whether the imbalance of some broker has outlasted balancerPeriod.

@@ -178,7 +178,7 @@ func (g sight) clear() bool { return g == sight{} }
 func (w *world) snapshot(at time.Time, g sight) *cluster.Snapshot {
 	s := &cluster.Snapshot{
 		Cluster: "model", Started: at, Finished: at, Mode: cluster.ModeKRaft,
-		ElectionPending: w.pending, Permissions: &cluster.Permissions{Alter: !w.denied}, Unconfirmed: w.unconfirmed, BrokersResponding: 1,
+		ZooKeeper: cluster.ZooKeeperData{ElectionPending: w.pending}, Permissions: &cluster.Permissions{Alter: !w.denied}, Unconfirmed: w.unconfirmed, BrokersResponding: 1,
 		Controller: cluster.NewResult(cluster.Controller{ID: w.controller, Exists: w.controller != cluster.NoLeader, Named: true}),
 	}
 	if !w.kraft {

@@ -110,7 +110,7 @@ func findThrottle(s *cluster.Snapshot, t *cluster.Topic, p *cluster.Partition, f
 			broker = p.Leader
 		}
 		rate, isThrottled := s.Throttle(t, p.ID, broker, side)
-		lacksRate := t.ThrottleLists[side].Has(p.ID, broker) && s.ThrottleRates[broker] == nil
+		lacksRate := t.ThrottleLists[side].Has(p.ID, broker) && s.Throttles.Rates[broker] == nil
 		throttle.Add(cluster.CopyThrottle{IsUnknown: lacksRate, HasThrottled: isThrottled, Rate: rate})
 	}
 	throttle.HasFree = !throttle.HasThrottled

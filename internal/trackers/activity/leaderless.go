@@ -23,7 +23,7 @@ type Leaderless struct {
 // before to the changes, unless the last two snapshots have shown them already.
 func FollowLeaderless(s *cluster.Snapshot, before []Leaderless, changes *Changes) []Leaderless {
 	metadata, ok := s.Metadata.Get()
-	if !ok || s.ZooKeeperUnread {
+	if !ok || s.ZooKeeper.IsUnread {
 		return before
 	}
 	done := map[cluster.PartitionName]bool{}

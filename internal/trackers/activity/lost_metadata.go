@@ -215,7 +215,7 @@ func (d *LossDetector) hasLostTopics(s *cluster.Snapshot) bool {
 // isRestored also counts the partitions, because clients may have created some topics again under their old names.
 func isRestored(lost *cluster.LostMetadata, s *cluster.Snapshot) bool {
 	metadata, ok := s.Metadata.Get()
-	if !ok || s.ZooKeeperUnread || s.ClusterID != lost.FormerID {
+	if !ok || s.ZooKeeper.IsUnread || s.ClusterID != lost.FormerID {
 		return false
 	}
 	if len(lost.Former.Sample) == 0 {
