@@ -3,7 +3,6 @@
 package fieldcases
 
 import (
-	"encoding/binary"
 	"fmt"
 	"io"
 	"net"
@@ -17,6 +16,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/evenkeel/evenkeel/test/util/fakekafka"
 )
 
 const (
@@ -53,7 +54,7 @@ func TestPeakMemory(t *testing.T) {
 			text := "clusters:\n  - name: large\n    poll: {interval: 5s, timeout: 5s}\n    metrics: {per_partition: true}\n    kafka: {brokers: [" + fake.brokerServer[0].addr + "]}\n"
 			for i := range 3 {
 				if c.responses > 0 {
-					s := newFakeServer(t, loopback, func(conn net.Conn) { fake.serveLarge(conn, c.responses) })
+					s := newFakeServer(t, loopback, func(conn net.Conn) { fake.serveLarge(t, conn, c.responses) })
 					text += fmt.Sprintf("  - name: hostile-%d\n    poll: {interval: 1s, timeout: 1s}\n    kafka: {brokers: [%q]}\n", i, s.addr)
 				}
 			}
@@ -110,32 +111,14 @@ func largeWorld(longNames int) *world {
 
 // serveLarge answers like a broker, except that all responses but that to ApiVersions have the
 // given size.
-func (c *fakeCluster) serveLarge(conn net.Conn, size uint32) {
-	chunk := make([]byte, 64<<10)
-	for {
-		var head [4]byte
-		if _, err := io.ReadFull(conn, head[:]); err != nil {
-			return
+func (c *fakeCluster) serveLarge(t *testing.T, conn net.Conn, size uint32) {
+	b := fakekafka.Broker{Errorf: t.Errorf, Handle: func(r fakekafka.Request) fakekafka.Response {
+		if r.Key == kmsg.ApiVersions {
+			return c.respond(0, r)
 		}
-		frame := make([]byte, binary.BigEndian.Uint32(head[:]))
-		if _, err := io.ReadFull(conn, frame); err != nil {
-			return
-		}
-		length := size
-		response := []byte(nil)
-		if binary.BigEndian.Uint16(frame) == uint16(kmsg.ApiVersions) {
-			response = c.respond(0, *c.Brokers[0], frame)
-			length = uint32(4 + len(response))
-		}
-		if _, err := conn.Write(append(append(binary.BigEndian.AppendUint32(nil, length), frame[4:8]...), response...)); err != nil {
-			return
-		}
-		for left := int(length) - 4 - len(response); left > 0; left -= len(chunk) {
-			if _, err := conn.Write(chunk[:min(left, len(chunk))]); err != nil {
-				return
-			}
-		}
-	}
+		return r.AnswerWithZeros(size)
+	}}
+	b.Serve(conn)
 }
 
 // process is a running evenkeel with the memory limit of the pod.
