@@ -80,14 +80,15 @@ func startContender(ctx context.Context, binary, parent string, sh shape, count 
 	}
 	e, err := start(ctx, binary, dir, s, "--log.level=error")
 	if err != nil {
-		return nil, errors.Join(err, s.close())
+		s.close()
+		return nil, err
 	}
 	return &contender{evenkeel: e, cluster: s}, nil
 }
 
 func (c *contender) close() {
 	c.stop()
-	_ = c.cluster.close()
+	c.cluster.close()
 }
 
 // playZoneFailure measures the healthy clusters, stops one zone, and measures again while that zone is catching up.
@@ -163,7 +164,7 @@ func printCosts(ctx context.Context, all []*contender) error {
 		if err != nil {
 			return err
 		}
-		fmt.Printf("| %s | %d |", c.name, len(c.cluster.listeners))
+		fmt.Printf("| %s | %d |", c.name, len(c.cluster.servers))
 		for phase, cost := range c.costs {
 			fmt.Printf(" %v | %.2f |", cost.Round(time.Millisecond), float64(cost)/float64(c.reference.costs[phase]))
 		}

@@ -6,7 +6,6 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -59,7 +58,8 @@ func startScene(ctx context.Context, binary, parent string, sh shape, flags ...s
 	}
 	if err != nil {
 		sc.alertmanager.Close()
-		return nil, errors.Join(err, s.close())
+		s.close()
+		return nil, err
 	}
 	return sc, nil
 }
@@ -67,7 +67,7 @@ func startScene(ctx context.Context, binary, parent string, sh shape, flags ...s
 func (sc *scene) close() {
 	sc.stop()
 	sc.alertmanager.Close()
-	_ = sc.cluster.close()
+	sc.cluster.close()
 }
 
 func (sc *scene) configFile() string { return filepath.Join(sc.dir, "evenkeel.yml") }
