@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/test/util/fakekafka"
 )
 
 // ApiVersions must not be sent to Kafka 0.9, where it loses the requests of other clients.
@@ -16,24 +17,24 @@ func TestAPIVersionsNotSentToKafka09(t *testing.T) {
 	for _, tt := range []struct {
 		name           string
 		registration   int
-		detectResponse func() fakeResponse
+		detectResponse func() fakekafka.Response
 		want           string // the release
 		succeeds       bool
 	}{
 		{"0.9 by its registration", 2, metadataV0Response, "0.9", true},
 		{"0.9 at a bootstrap address", 0, metadataV0Response, "0.9", true},
-		{"garbage", 0, func() fakeResponse { return fakeResponse{body: []byte("garbage")} }, "", false},
-		{"unknown format", 0, func() fakeResponse { return new(message).int32(1 << 30).response() }, "", false},
-		{"trailing data after v1", 0, func() fakeResponse {
+		{"garbage", 0, func() fakekafka.Response { return fakekafka.Response{Body: []byte("garbage")} }, "", false},
+		{"unknown format", 0, func() fakekafka.Response { return new(message).int32(1 << 30).response() }, "", false},
+		{"trailing data after v1", 0, func() fakekafka.Response {
 			a := metadataV1Response()
-			a.body = append(a.body, 0)
+			a.Body = append(a.Body, 0)
 			return a
 		}, "", false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
-				if r.key != keyListOffsets || r.version != 0 {
-					t.Errorf("request %d, version %d was sent", r.key, r.version)
+			f := newFakeBroker(t, func(r fakekafka.Request) fakekafka.Response {
+				if r.Key != keyListOffsets || r.Version != 0 {
+					t.Errorf("request %d, version %d was sent", r.Key, r.Version)
 				}
 				return emptyListOffsets()
 			})
@@ -44,7 +45,7 @@ func TestAPIVersionsNotSentToKafka09(t *testing.T) {
 				if (err == nil) != tt.succeeds {
 					t.Fatalf("Probe: %v", err)
 				}
-				f.closeConns() // reconnect for the next call
+				f.CloseConns() // reconnect for the next call
 			}
 			if got := c.Identity(f.node(tt.registration)).Release; got != tt.want {
 				t.Errorf("release %q, want %q", got, tt.want)
@@ -59,16 +60,16 @@ func TestServiceWithoutOldMetadata(t *testing.T) {
 	for _, isService := range []bool{true, false} {
 		var asked, closes atomic.Bool
 		closes.Store(isService)
-		f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
-			if r.key != keyAPIVersions {
+		f := newFakeBroker(t, func(r fakekafka.Request) fakekafka.Response {
+			if r.Key != keyAPIVersions {
 				return emptyListOffsets()
 			}
 			asked.Store(true)
 			return apiVersionsResponse(map[int16]int16{keyListOffsets: 1, keyMetadata: 11})
 		})
-		f.detectResponse = func() fakeResponse {
+		f.detectResponse = func() fakekafka.Response {
 			if closes.Load() {
-				return fakeResponse{close: true}
+				return fakekafka.Response{Close: true}
 			}
 			return metadataV0Response()
 		}
@@ -78,7 +79,7 @@ func TestServiceWithoutOldMetadata(t *testing.T) {
 			t.Fatal(err)
 		}
 		closes.Store(true)
-		f.closeConns()
+		f.CloseConns()
 		_, err = c.Probe(testContext(t), f.node(0))
 		if asked.Load() != isService || (err == nil) != isService {
 			t.Errorf("service %t: ApiVersions was sent: %t; error %v", isService, asked.Load(), err)
@@ -89,18 +90,18 @@ func TestServiceWithoutOldMetadata(t *testing.T) {
 // A broker may be upgraded or downgraded.
 func TestIdentityAfterReconnect(t *testing.T) {
 	var old atomic.Bool
-	f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
+	f := newFakeBroker(t, func(r fakekafka.Request) fakekafka.Response {
 		switch {
-		case r.key != keyAPIVersions:
+		case r.Key != keyAPIVersions:
 			return emptyListOffsets()
 		case old.Load():
 			t.Error("ApiVersions was sent to Kafka 0.9")
-			return fakeResponse{close: true}
+			return fakekafka.Response{Close: true}
 		default:
 			return apiVersionsResponse(map[int16]int16{keyListOffsets: 1, keyMetadata: 5, keyUpdateMetadata: 4})
 		}
 	})
-	f.detectResponse = func() fakeResponse {
+	f.detectResponse = func() fakekafka.Response {
 		if old.Load() {
 			return metadataV0Response()
 		}
@@ -116,14 +117,14 @@ func TestIdentityAfterReconnect(t *testing.T) {
 		if got.Release != want || got.Mode != cluster.ModeZooKeeper || got.HasAssignment == old.Load() {
 			t.Errorf("%+v, want release %s", got, want)
 		}
-		f.closeConns()
+		f.CloseConns()
 	}
 }
 
 // An empty list in Metadata v1 means no topics.
 func TestDetectionRequestsNoTopics(t *testing.T) {
-	f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
-		if r.key == keyMetadata {
+	f := newFakeBroker(t, func(r fakekafka.Request) fakekafka.Response {
+		if r.Key == keyMetadata {
 			return metadataV0Response()
 		}
 		return emptyListOffsets()
@@ -133,13 +134,15 @@ func TestDetectionRequestsNoTopics(t *testing.T) {
 		t.Fatal(err)
 	}
 	seen := f.received(keyMetadata)
-	if len(seen) != 1 || seen[0].version != 1 || string(seen[0].body) != "\x00\x00\x00\x00" {
+	if len(seen) != 1 || seen[0].Version != 1 || string(seen[0].Body) != "\x00\x00\x00\x00" {
 		t.Errorf("%+v were sent, want one request of version 1 with an empty list", seen)
 	}
 }
 
 func TestAPIVersionsError(t *testing.T) {
-	f := newFakeBroker(t, func(fakeRequest) fakeResponse { return new(message).int16(42).int8(1).int32(0).int8(0).response() }) // INVALID_REQUEST
+	f := newFakeBroker(t, func(fakekafka.Request) fakekafka.Response {
+		return new(message).int16(42).int8(1).int32(0).int8(0).response()
+	}) // INVALID_REQUEST
 	_, err := newTestClient(t).Probe(testContext(t), f.node(5))
 	if Status(err) != cluster.BrokerProtocolError || !hasCode(err, sarama.ErrInvalidRequest) {
 		t.Errorf("Probe: %v (%s), want the error code", err, Status(err))
@@ -156,7 +159,7 @@ func TestFeatures(t *testing.T) {
 		if finalized > 0 {
 			response.FinalizedFeatures = []kmsg.ApiVersionsResponseFinalizedFeature{{Name: metadataVersion, MaxVersionLevel: finalized, MinVersionLevel: finalized}}
 		}
-		f := newFakeBroker(t, func(fakeRequest) fakeResponse { return fakeResponse{body: response.AppendTo(nil)} })
+		f := newFakeBroker(t, func(fakekafka.Request) fakekafka.Response { return fakekafka.Response{Body: response.AppendTo(nil)} })
 		got, err := newTestClient(t).Features(testContext(t), f.node(5))
 		if !errors.Is(err, wantErr) || err == nil && got[metadataVersion] != (cluster.Feature{Supported: 29, Finalized: 25}) {
 			t.Errorf("finalized %d: got %v, %v, want error %v", finalized, got, err, wantErr)

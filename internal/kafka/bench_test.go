@@ -4,11 +4,7 @@ package kafka
 
 import (
 	"context"
-	"encoding/binary"
 	"fmt"
-	"io"
-	"net"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -16,6 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/test/util/fakekafka"
+	"github.com/evenkeel/evenkeel/test/util/fakeserver"
 )
 
 // One of three brokers of a large cluster with 399 topics of 50 partitions and 1,000
@@ -137,57 +135,21 @@ func benchMetadata() kmsg.Response {
 // newReplayBroker starts a broker with fixed responses and little overhead.
 func newReplayBroker(b *testing.B) Node {
 	b.Helper()
-	responses := map[int16][]byte{keyAPIVersions: apiVersionsResponse(map[int16]int16{
+	responses := map[kmsg.Key][]byte{keyAPIVersions: apiVersionsResponse(map[int16]int16{
 		keyListOffsets: 6, keyMetadata: 12, keyOffsetFetch: 8, keyDescribeGroups: 5, keyListGroups: 5,
-	}).body}
+	}).Body}
 	for _, r := range []kmsg.Response{benchListOffsets(), benchOffsetFetch(), benchDescribeGroups(), benchListGroups(), benchMetadata()} {
-		responses[r.Key()] = r.AppendTo([]byte{0}) // tagged fields of the header
+		responses[kmsg.Key(r.Key())] = r.AppendTo([]byte{0}) // tagged fields of the header
 	}
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		b.Fatal(err)
-	}
-	var serving sync.WaitGroup
-	serving.Go(func() {
-		for {
-			conn, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			serving.Go(func() { serveReplay(conn, responses) })
+	probeResponse := make([]byte, 7)
+	broker := fakekafka.Broker{Errorf: b.Errorf, Handle: func(r fakekafka.Request) fakekafka.Response {
+		if isProbe := r.Key == keyListOffsets && len(r.Frame) < 32; isProbe {
+			return fakekafka.Response{Body: probeResponse}
 		}
-	})
-	b.Cleanup(func() {
-		_ = listener.Close()
-		serving.Wait()
-	})
-	return Node{ID: 1, Addr: listener.Addr().String(), Registration: 5}
-}
-
-func serveReplay(conn net.Conn, responses map[int16][]byte) {
-	defer func() { _ = conn.Close() }()
-	var frame []byte
-	head := make([]byte, 8)
-	for {
-		if _, err := io.ReadFull(conn, head[:4]); err != nil {
-			return
-		}
-		length := int(binary.BigEndian.Uint32(head))
-		frame = append(frame[:0], make([]byte, length)...)
-		if _, err := io.ReadFull(conn, frame); err != nil {
-			return
-		}
-		body := responses[int16(binary.BigEndian.Uint16(frame))]
-		if length < 32 && frame[1] == keyListOffsets { // probe
-			body = make([]byte, 7)
-		}
-		binary.BigEndian.PutUint32(head, uint32(len(body)+4))
-		copy(head[4:], frame[4:8])
-		response := net.Buffers{head, body}
-		if _, err := response.WriteTo(conn); err != nil {
-			return
-		}
-	}
+		return fakekafka.Response{Body: responses[r.Key]}
+	}}
+	server := fakeserver.New(b, fakeserver.Listen(b), broker.Serve)
+	return Node{ID: 1, Addr: server.Addr().String(), Registration: 5}
 }
 
 // cpuTime returns the CPU time of the process.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/test/util/fakekafka"
 )
 
 func TestConfigs(t *testing.T) {
@@ -17,9 +18,9 @@ func TestConfigs(t *testing.T) {
 		}
 		m.int8(2).compact("min.insync.replicas").compact(value).int8(0).int8(1).int8(0).int8(1).int8(3).int8(0).int8(0).int8(0)
 	}
-	f := newKRaftBroker(t, func(r fakeRequest) fakeResponse {
+	f := newKRaftBroker(t, func(r fakekafka.Request) fakekafka.Response {
 		m := new(message).int8(0).int32(0)
-		if r.body[2] == 4 { // a broker
+		if r.Body[2] == 4 { // a broker
 			setting(m.int8(2), 0, 4, "3", "1")
 		} else {
 			m.int8(4)
@@ -51,7 +52,7 @@ func TestConfigs(t *testing.T) {
 
 // Kafka sends null for a sensitive value, but other implementations may only set the flag.
 func TestSensitiveConfig(t *testing.T) {
-	f := newKRaftBroker(t, func(fakeRequest) fakeResponse {
+	f := newKRaftBroker(t, func(fakekafka.Request) fakekafka.Response {
 		const isSensitive = 1
 		m := new(message).int8(0).int32(0).int8(2).int16(0).int8(0).int8(2).compact("orders")
 		m.int8(2).compact("key").compact("hunter2").int8(0).int8(1).int8(isSensitive).int8(1).int8(3).int8(0).int8(0).int8(0)

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/test/util/fakekafka"
 )
 
 func TestListGroups(t *testing.T) {
@@ -28,11 +29,11 @@ func TestListGroups(t *testing.T) {
 		{"still loading its groups: the list is incomplete", 5, 14, nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
-				if r.key == keyAPIVersions {
+			f := newFakeBroker(t, func(r fakekafka.Request) fakekafka.Response {
+				if r.Key == keyAPIVersions {
 					return apiVersionsResponse(map[int16]int16{keyListGroups: tt.version})
 				}
-				return r.answer(&kmsg.ListGroupsResponse{ErrorCode: tt.code, Groups: listed})
+				return r.Answer(&kmsg.ListGroupsResponse{ErrorCode: tt.code, Groups: listed})
 			})
 			got, err := newTestClient(t).ListGroups(testContext(t), f.node(5))
 			if !slices.Equal(got, tt.want) || errors.Is(err, ErrLoading) != (tt.code != 0) {
@@ -51,7 +52,7 @@ func group(m *message, code int16, name, state, protocolType string, members ...
 }
 
 func TestDescribeGroups(t *testing.T) {
-	f := newFakeBroker(t, func(fakeRequest) fakeResponse {
+	f := newFakeBroker(t, func(fakekafka.Request) fakekafka.Response {
 		m := new(message).int32(12)
 		group(m, 0, "active", "Stable", "consumer",
 			[2][]byte{subscription(3, "orders", "bills"), assignment("orders")},
@@ -123,13 +124,13 @@ func TestDescribeGroups(t *testing.T) {
 	if len(described) != len(requested) {
 		t.Errorf("%d groups are described, want the %d that were requested", len(described), len(requested))
 	}
-	if seen := f.received(); len(seen) != 1 || seen[0].version != 0 {
+	if seen := f.received(); len(seen) != 1 || seen[0].Version != 0 {
 		t.Errorf("%+v were sent, want one request of version 0", seen)
 	}
 }
 
 func TestDescribeNoGroups(t *testing.T) {
-	f := newFakeBroker(t, func(fakeRequest) fakeResponse { return fakeResponse{close: true} })
+	f := newFakeBroker(t, func(fakekafka.Request) fakekafka.Response { return fakekafka.Response{Close: true} })
 	got, err := newTestClient(t).DescribeGroups(testContext(t), f.node(2), cluster.GroupTypeClassic, nil)
 	if len(got) != 0 || err != nil || len(f.received()) != 0 {
 		t.Errorf("DescribeGroups of none = %v, %v after %d requests", got, err, len(f.received()))
@@ -137,8 +138,8 @@ func TestDescribeNoGroups(t *testing.T) {
 }
 
 func TestCommittedOffsetsOf(t *testing.T) {
-	f := newKRaftBroker(t, func(r fakeRequest) fakeResponse {
-		return r.answer(&kmsg.OffsetFetchResponse{Groups: []kmsg.OffsetFetchResponseGroup{
+	f := newKRaftBroker(t, func(r fakekafka.Request) fakekafka.Response {
+		return r.Answer(&kmsg.OffsetFetchResponse{Groups: []kmsg.OffsetFetchResponseGroup{
 			{Group: "billing", Topics: []kmsg.OffsetFetchResponseGroupTopic{
 				{Topic: "orders", Partitions: []kmsg.OffsetFetchResponseGroupTopicPartition{{Partition: 0, Offset: 40}}},
 			}},
@@ -187,7 +188,7 @@ func assignment(topics ...string) []byte {
 // describeModernGroups returns what the client makes of a response.
 func describeModernGroups(t *testing.T, response kmsg.Response, groupType string, groups ...string) map[string]DescribedGroup {
 	t.Helper()
-	f := newKRaftBroker(t, func(r fakeRequest) fakeResponse { return r.answer(response) })
+	f := newKRaftBroker(t, func(r fakekafka.Request) fakekafka.Response { return r.Answer(response) })
 	got, err := newTestClient(t).DescribeGroups(testContext(t), f.node(0), groupType, groups)
 	if err != nil {
 		t.Fatal(err)
@@ -302,8 +303,8 @@ func TestShareGroupOffsets(t *testing.T) {
 	partitions := []kmsg.DescribeShareGroupOffsetsResponseGroupTopicPartition{
 		partition(1, 20, 0, 0), partition(0, 10, 5, 0), partition(2, -1, -1, 0), partition(3, 7, 7, 3), partition(4, 30, -1, 0),
 	}
-	f := newKRaftBroker(t, func(r fakeRequest) fakeResponse {
-		return r.answer(&kmsg.DescribeShareGroupOffsetsResponse{Groups: []kmsg.DescribeShareGroupOffsetsResponseGroup{
+	f := newKRaftBroker(t, func(r fakekafka.Request) fakekafka.Response {
+		return r.Answer(&kmsg.DescribeShareGroupOffsetsResponse{Groups: []kmsg.DescribeShareGroupOffsetsResponseGroup{
 			{GroupID: "workers", Topics: []kmsg.DescribeShareGroupOffsetsResponseGroupTopic{{Topic: "jobs", Partitions: partitions}}},
 			{GroupID: "loading", ErrorCode: 14},
 		}})

@@ -5,15 +5,17 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/evenkeel/evenkeel/test/util/fakekafka"
 )
 
 // A large response has several pages.
 func TestEligibleLeaders(t *testing.T) {
 	orders := "orders"
 	deleted := "deleted"
-	f := newKRaftBroker(t, func(r fakeRequest) fakeResponse {
+	f := newKRaftBroker(t, func(r fakekafka.Request) fakekafka.Response {
 		request := kmsg.NewPtrDescribeTopicPartitionsRequest()
-		if err := request.ReadFrom(r.body[1:]); err != nil { // after the tagged fields of the header
+		if err := r.DecodeInto(request); err != nil {
 			t.Error(err)
 		}
 		partition := kmsg.DescribeTopicPartitionsResponseTopicPartition{LeaderEpoch: 7, ISR: []int32{3}, EligibleLeaderReplicas: []int32{1, 2}}
@@ -28,7 +30,7 @@ func TestEligibleLeaders(t *testing.T) {
 			{Topic: &deleted, ErrorCode: 3},
 			{Topic: &orders, Partitions: []kmsg.DescribeTopicPartitionsResponseTopicPartition{partition}},
 		}
-		return r.answer(response)
+		return r.Answer(response)
 	})
 	got, err := newTestClient(t).EligibleLeaders(testContext(t), f.node(5), []string{orders, deleted})
 	want := []EligibleLeaders{

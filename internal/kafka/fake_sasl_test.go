@@ -112,7 +112,7 @@ func (f *fakeSASLBroker) serve(conn net.Conn) error {
 		case key == saslKeyAuthenticate && version == 1:
 			response = f.authenticate(session, body[4:])
 		case key == saslKeyMetadata && f.loginCount() > 0:
-			response = metadataV0Response().body
+			response = metadataV0Response().Body
 		case key == saslKeyListGroups && version == 0 && f.loginCount() > 0:
 			response = make([]byte, 6)
 		default:

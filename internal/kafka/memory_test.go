@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/util/memory"
+	"github.com/evenkeel/evenkeel/test/util/fakeserver"
 )
 
 // Three brokers that send oversized responses at the same time must not exhaust the memory
@@ -43,7 +44,7 @@ func TestResponseMemory(t *testing.T) {
 			go func() { heap <- peakHeap(stop) }()
 			var wg sync.WaitGroup
 			for range brokers {
-				f := newInvalidBroker(t, listen(t), key, respond)
+				f := newInvalidBroker(t, fakeserver.Listen(t), key, respond)
 				c, _ := newLoginClient(t)
 				wg.Go(func() {
 					defer c.Close()

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/test/util/fakekafka"
 )
 
 func TestMetadata(t *testing.T) {
@@ -32,11 +33,11 @@ func TestMetadata(t *testing.T) {
 			{Topic: &bills},
 		},
 	}
-	f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
-		if r.key == keyAPIVersions {
+	f := newFakeBroker(t, func(r fakekafka.Request) fakekafka.Response {
+		if r.Key == keyAPIVersions {
 			return apiVersionsResponse(map[int16]int16{keyMetadata: 8, keyUpdateMetadata: 5})
 		}
-		return r.answer(response)
+		return r.Answer(response)
 	})
 	c := newTestClient(t)
 	got, err := c.Metadata(testContext(t), f.node(4))
@@ -81,7 +82,7 @@ func TestMetadata(t *testing.T) {
 
 // Version 0 requests all topics with an empty list.
 func TestMetadataVersion0(t *testing.T) {
-	f := newFakeBroker(t, func(fakeRequest) fakeResponse {
+	f := newFakeBroker(t, func(fakekafka.Request) fakekafka.Response {
 		m := new(message).int32(1).int32(1).str("k1").int32(9092).int32(1)
 		m.int16(0).str("orders").int32(1)
 		m.int16(0).int32(0).int32(1).int32(1).int32(1).int32(1).int32(1)
@@ -95,13 +96,13 @@ func TestMetadataVersion0(t *testing.T) {
 	if got.Controller != -1 || got.ClusterID != "" || got.TopicMetadata.OfflineReplicasKnown || p.LeaderEpoch != -1 || p.Leader != 1 {
 		t.Errorf("Metadata = %+v, partition %+v", got, p)
 	}
-	if seen := f.received(keyMetadata); len(seen) != 1 || seen[0].version != 0 || string(seen[0].body) != "\x00\x00\x00\x00" {
+	if seen := f.received(keyMetadata); len(seen) != 1 || seen[0].Version != 0 || string(seen[0].Body) != "\x00\x00\x00\x00" {
 		t.Errorf("%+v were sent, want one request of version 0 with an empty list", seen)
 	}
 }
 
 func TestMetadataWithoutBrokers(t *testing.T) {
-	f := newFakeBroker(t, func(fakeRequest) fakeResponse { return new(message).int32(0).int32(0).response() })
+	f := newFakeBroker(t, func(fakekafka.Request) fakekafka.Response { return new(message).int32(0).int32(0).response() })
 	got, err := newTestClient(t).Metadata(testContext(t), f.node(2))
 	if got != nil || !errors.Is(err, ErrIncomplete) {
 		t.Errorf("Metadata = %v, %v; want %v", got, err, ErrIncomplete)
@@ -109,7 +110,7 @@ func TestMetadataWithoutBrokers(t *testing.T) {
 }
 
 func TestCheckMetadataRequestsNoTopics(t *testing.T) {
-	f := newKRaftBroker(t, func(r fakeRequest) fakeResponse { return r.answer(&kmsg.MetadataResponse{}) })
+	f := newKRaftBroker(t, func(r fakekafka.Request) fakekafka.Response { return r.Answer(&kmsg.MetadataResponse{}) })
 	if err := newTestClient(t).CheckMetadata(testContext(t), f.node(0)); !errors.Is(err, ErrIncomplete) {
 		t.Errorf("CheckMetadata = %v, want %v", err, ErrIncomplete)
 	}
@@ -121,7 +122,9 @@ func TestCheckMetadataRequestsNoTopics(t *testing.T) {
 }
 
 func TestClusterIDRequestsNoTopics(t *testing.T) {
-	f := newKRaftBroker(t, func(r fakeRequest) fakeResponse { return r.answer(&kmsg.MetadataResponse{ClusterID: new("green")}) })
+	f := newKRaftBroker(t, func(r fakekafka.Request) fakekafka.Response {
+		return r.Answer(&kmsg.MetadataResponse{ClusterID: new("green")})
+	})
 	if id, err := newTestClient(t).ClusterID(testContext(t), f.node(0)); id != "green" || err != nil {
 		t.Errorf("ClusterID = %q, %v; want green", id, err)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/test/util/fakekafka"
 )
 
 // commit adds a partition's commit to an OffsetFetch response up to version 4.
@@ -17,7 +18,7 @@ func commit(m *message, partition int32, offset int64, code int16) *message {
 }
 
 func TestCommittedOffsetsOfPartitions(t *testing.T) {
-	f := newFakeBroker(t, func(fakeRequest) fakeResponse {
+	f := newFakeBroker(t, func(fakekafka.Request) fakekafka.Response {
 		m := new(message).int32(3)
 		m.str("orders").int32(4)
 		commit(m, 2, 7, 0)
@@ -42,14 +43,14 @@ func TestCommittedOffsetsOfPartitions(t *testing.T) {
 		t.Errorf("CommittedOffsets = %+v, %v; want %+v", got, err, want)
 	}
 	// Version 0 would return the commits in ZooKeeper.
-	if seen := f.received(); len(seen) != 1 || seen[0].version != 1 {
+	if seen := f.received(); len(seen) != 1 || seen[0].Version != 1 {
 		t.Errorf("%+v were sent, want one request of version 1", seen)
 	}
 }
 
 func TestCommittedOffsetsOfAllPartitions(t *testing.T) {
-	f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
-		if r.key == keyAPIVersions {
+	f := newFakeBroker(t, func(r fakekafka.Request) fakekafka.Response {
+		if r.Key == keyAPIVersions {
 			return apiVersionsResponse(map[int16]int16{keyOffsetFetch: 2})
 		}
 		m := commit(new(message).int32(1).str("orders").int32(1), 0, 5, 0)
@@ -61,14 +62,14 @@ func TestCommittedOffsetsOfAllPartitions(t *testing.T) {
 		t.Errorf("CommittedOffsets = %+v, %v; want %+v", got, err, want)
 	}
 	body := new(message).str("billing").int32(-1).Bytes() // null requests all partitions
-	if seen := f.received(keyOffsetFetch); len(seen) != 1 || seen[0].version != 2 || !bytes.Equal(seen[0].body, body) {
+	if seen := f.received(keyOffsetFetch); len(seen) != 1 || seen[0].Version != 2 || !bytes.Equal(seen[0].Body, body) {
 		t.Errorf("%+v were sent, want one request of version 2 with body %v", seen, body)
 	}
 }
 
 func TestCommittedOffsetsOfAllPartitionsUnsupported(t *testing.T) {
-	f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
-		if r.key == keyAPIVersions {
+	f := newFakeBroker(t, func(r fakekafka.Request) fakekafka.Response {
+		if r.Key == keyAPIVersions {
 			return apiVersionsResponse(map[int16]int16{keyOffsetFetch: 1}) // older than the registration implies
 		}
 		return emptyListOffsets()
@@ -85,7 +86,7 @@ func TestCommittedOffsetsOfAllPartitionsUnsupported(t *testing.T) {
 }
 
 func TestCommittedOffsetsOfNoPartitions(t *testing.T) {
-	f := newFakeBroker(t, func(fakeRequest) fakeResponse { return fakeResponse{close: true} })
+	f := newFakeBroker(t, func(fakekafka.Request) fakekafka.Response { return fakekafka.Response{Close: true} })
 	for _, requested := range []map[string][]int32{{}, {"orders": nil}} {
 		got, err := newTestClient(t).CommittedOffsets(testContext(t), f.node(4), "billing", requested)
 		if len(got) != 0 || err != nil {
@@ -101,7 +102,7 @@ func TestCommittedOffsetsGroupError(t *testing.T) {
 	for _, tt := range []struct {
 		name         string
 		registration int
-		answer       fakeResponse
+		answer       fakekafka.Response
 		want         error
 	}{
 		{
@@ -112,8 +113,8 @@ func TestCommittedOffsetsGroupError(t *testing.T) {
 		{"version 2, top level", 4, new(message).int32(0).int16(14).response(), sarama.ErrOffsetsLoadInProgress},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
-				if r.key == keyAPIVersions {
+			f := newFakeBroker(t, func(r fakekafka.Request) fakekafka.Response {
+				if r.Key == keyAPIVersions {
 					return apiVersionsResponse(map[int16]int16{keyOffsetFetch: 2})
 				}
 				return tt.answer

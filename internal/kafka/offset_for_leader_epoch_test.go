@@ -9,15 +9,16 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/test/util/fakekafka"
 )
 
 func newEpochBroker(t *testing.T, version int16) *fakeBroker {
 	t.Helper()
-	return newFakeBroker(t, func(r fakeRequest) fakeResponse {
-		if r.key == keyAPIVersions {
+	return newFakeBroker(t, func(r fakekafka.Request) fakekafka.Response {
+		if r.Key == keyAPIVersions {
 			return apiVersionsResponse(map[int16]int16{keyEpochEnds: version})
 		}
-		return r.answer(&kmsg.OffsetForLeaderEpochResponse{Topics: []kmsg.OffsetForLeaderEpochResponseTopic{{
+		return r.Answer(&kmsg.OffsetForLeaderEpochResponse{Topics: []kmsg.OffsetForLeaderEpochResponseTopic{{
 			Topic: "orders",
 			Partitions: []kmsg.OffsetForLeaderEpochResponseTopicPartition{
 				{Partition: 0, EndOffset: 70},
@@ -41,7 +42,7 @@ func TestEpochEnds(t *testing.T) {
 		}
 	}
 	// A partition has its ID, the current epoch, and the requested one.
-	if body := f.received(keyEpochEnds)[0].body; !bytes.Contains(body, new(message).int32(2).int32(-1).int32(4).Bytes()) {
+	if body := f.received(keyEpochEnds)[0].Body; !bytes.Contains(body, new(message).int32(2).int32(-1).int32(4).Bytes()) {
 		t.Errorf("the request was %v", body)
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/evenkeel/evenkeel/test/util/fakeserver"
 )
 
 // newClientWithLost returns a client and the channel that receives its losses.
@@ -55,9 +57,9 @@ func TestLost(t *testing.T) {
 		opts     Options
 		end      func(*fakeBroker)
 	}{
-		"closed":          {listen(t), Options{}, (*fakeBroker).closeConns},
-		"reset":           {listen(t), Options{}, (*fakeBroker).reset},
-		"closed with TLS": {tls.NewListener(listen(t), inTLS), Options{Dial: tlsDialer(t, new(net.Dialer).DialContext, own, "k1")}, (*fakeBroker).closeConns},
+		"closed":          {fakeserver.Listen(t), Options{}, (*fakeBroker).CloseConns},
+		"reset":           {fakeserver.Listen(t), Options{}, (*fakeBroker).ResetConns},
+		"closed with TLS": {tls.NewListener(fakeserver.Listen(t), inTLS), Options{Dial: tlsDialer(t, new(net.Dialer).DialContext, own, "k1")}, (*fakeBroker).CloseConns},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFakeBrokerOn(t, c.listener, emptyResponse)
@@ -76,7 +78,7 @@ func TestLost(t *testing.T) {
 				c.end(f)
 				wantLoss(t, losses, f.node(2))
 			}
-			if n := f.connections(); n != 2 {
+			if n := f.Accepted(); n != 2 {
 				t.Errorf("%d connections, want 2", n)
 			}
 		})
@@ -91,7 +93,7 @@ func TestCallsInterruptIdleWatch(t *testing.T) {
 	for range 1000 {
 		mustProbe(t, c, f.node(2))
 	}
-	if n := f.connections(); n != 1 {
+	if n := f.Accepted(); n != 1 {
 		t.Errorf("%d connections, want 1", n)
 	}
 	eventually(t, "the number of goroutines is as before", func() bool { return runtime.NumGoroutine() <= before })
@@ -109,7 +111,7 @@ func TestRetainedBrokersAreNotLost(t *testing.T) {
 			c, losses := newClientWithLost(t, Options{})
 			mustProbe(t, c, f.node(2))
 			let(c)
-			f.stop()
+			f.Stop()
 			wantNoLoss(t, losses)
 		})
 	}
@@ -122,7 +124,7 @@ func TestCallDuringIdleClose(t *testing.T) {
 	for range 50 {
 		mustProbe(t, c, f.node(2))
 		var ending sync.WaitGroup
-		ending.Go(f.closeConns)
+		ending.Go(f.CloseConns)
 		mustProbe(t, c, f.node(2))
 		ending.Wait()
 	}

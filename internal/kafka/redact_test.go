@@ -13,6 +13,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/util/security"
+	"github.com/evenkeel/evenkeel/test/util/fakekafka"
 )
 
 // TestRejectedLoginIsRedacted checks errors that repeat the credentials.
@@ -53,8 +54,8 @@ func TestRejectedRenewalIsRedacted(t *testing.T) {
 		"DescribeGroups": allCalls[keyDescribeGroups],
 	} {
 		var logins atomic.Int32
-		f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
-			switch r.key {
+		f := newFakeBroker(t, func(r fakekafka.Request) fakekafka.Response {
+			switch r.Key {
 			case keyAPIVersions:
 				return apiVersionsResponse(map[int16]int16{keyListOffsets: 1, keyListGroups: 0, keyDescribeGroups: 0, keySaslHandshake: 1, keySaslAuthenticate: 1})
 			case keySaslHandshake:
@@ -76,8 +77,8 @@ func TestRejectedRenewalIsRedacted(t *testing.T) {
 		for err == nil && ctx.Err() == nil {
 			err = call(ctx, c, f.node(5)) // until the login expires
 		}
-		if f.connections() != 1 || logins.Load() != 2 {
-			t.Errorf("%s: %d logins over %d connections, want a renewal", name, logins.Load(), f.connections())
+		if f.Accepted() != 1 || logins.Load() != 2 {
+			t.Errorf("%s: %d logins over %d connections, want a renewal", name, logins.Load(), f.Accepted())
 		}
 		if err == nil || strings.Contains(err.Error(), "secret?") || !strings.Contains(err.Error(), "(redacted") || Status(err) != cluster.BrokerAuthError {
 			t.Errorf("%s: got error %v, status %s", name, err, Status(err))
@@ -106,8 +107,8 @@ func TestErrorCodesAreNotRedacted(t *testing.T) {
 
 // Error messages of other requests may contain credentials as well.
 func TestRequestErrorIsRedacted(t *testing.T) {
-	f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
-		switch r.key {
+	f := newFakeBroker(t, func(r fakekafka.Request) fakekafka.Response {
+		switch r.Key {
 		case keyAPIVersions:
 			return apiVersionsResponse(map[int16]int16{keyReassignments: 0, keySaslHandshake: 1, keySaslAuthenticate: 1})
 		case keyReassignments: // tagged fields; throttle time; error, message; topics; tagged fields

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/test/util/fakekafka"
 )
 
 const keyAlterReassignments = 45
@@ -16,26 +17,28 @@ const keyAlterReassignments = 45
 var testOrders = []cluster.Move{{Topic: "orders", Partition: 7, Replicas: []int32{2, 1}}}
 
 func newReorderBroker(t *testing.T, version int16, moving []kmsg.ListPartitionReassignmentsResponseTopic, code int16) *fakeBroker {
-	f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
-		switch r.key {
+	f := newFakeBroker(t, func(r fakekafka.Request) fakekafka.Response {
+		switch r.Key {
 		case keyAPIVersions:
 			return apiVersionsResponse(map[int16]int16{keyMetadata: 12, keyReassignments: 0, keyAlterReassignments: version})
 		case keyReassignments:
-			return r.answer(&kmsg.ListPartitionReassignmentsResponse{Topics: moving})
+			return r.Answer(&kmsg.ListPartitionReassignmentsResponse{Topics: moving})
 		case keyMetadata:
-			return r.answer(&kmsg.MetadataResponse{
+			return r.Answer(&kmsg.MetadataResponse{
 				Brokers: []kmsg.MetadataResponseBroker{{NodeID: 5}},
 				Topics: []kmsg.MetadataResponseTopic{
 					{Topic: new("orders"), Partitions: []kmsg.MetadataResponseTopicPartition{{Partition: 7, Leader: 1, Replicas: []int32{1, 2}}}},
 				},
 			})
 		default:
-			return r.answer(&kmsg.AlterPartitionAssignmentsResponse{Topics: []kmsg.AlterPartitionAssignmentsResponseTopic{
+			return r.Answer(&kmsg.AlterPartitionAssignmentsResponse{Topics: []kmsg.AlterPartitionAssignmentsResponseTopic{
 				{Topic: "orders", Partitions: []kmsg.AlterPartitionAssignmentsResponseTopicPartition{{Partition: 7, ErrorCode: code}}},
 			}})
 		}
 	})
-	f.allowReordering = moving == nil
+	if moving == nil {
+		f.allow = []kmsg.Key{keyAlterReassignments}
+	}
 	return f
 }
 
@@ -79,7 +82,7 @@ func TestReorderAfterFinishedReassignment(t *testing.T) {
 		{Topic: "deleted", Replicas: []int32{2, 1}},
 	} {
 		f := newReorderBroker(t, 1, nil, 0)
-		f.allowReordering = false
+		f.allow = nil
 		if err := newTestClient(t).ReorderReplicas(testContext(t), f.node(5), []cluster.Move{order}, nil); !errors.Is(err, ErrReassigning) {
 			t.Errorf("%+v: %v", order, err)
 		}

@@ -7,20 +7,21 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/evenkeel/evenkeel/test/util/fakekafka"
 	"github.com/evenkeel/evenkeel/test/util/fakenet"
 )
 
 // A request that is waiting for ZooKeeper holds up no other, and is not repeated when the broker closes its connection.
 func TestAwaitTopicConfigsWithoutAnswer(t *testing.T) {
 	fakenet.Test(t, func(t *testing.T) {
-		f := newKRaftBrokerOn(t, listenInMemory(t), func(r fakeRequest) fakeResponse {
-			switch r.key {
+		f := newKRaftBrokerOn(t, listenInMemory(t), func(r fakekafka.Request) fakekafka.Response {
+			switch r.Key {
 			case keyMetadata:
-				return r.answer(&kmsg.MetadataResponse{ControllerID: 7})
+				return r.Answer(&kmsg.MetadataResponse{ControllerID: 7})
 			case keyListGroups:
-				return r.answer(&kmsg.ListGroupsResponse{})
+				return r.Answer(&kmsg.ListGroupsResponse{})
 			default:
-				return fakeResponse{}
+				return fakekafka.Response{}
 			}
 		})
 		c := newClientInMemory(t, nil)
@@ -39,7 +40,7 @@ func TestAwaitTopicConfigsWithoutAnswer(t *testing.T) {
 		if _, err := c.ListGroups(testContext(t), f.node(0)); err != nil {
 			t.Error(err)
 		}
-		f.closeConns()
+		f.CloseConns()
 		if err := <-done; GotResponse(err) || sent != 1 || len(f.received(keyDescribeConfigs)) != 1 {
 			t.Errorf("got %v after %d requests", err, len(f.received(keyDescribeConfigs)))
 		}
