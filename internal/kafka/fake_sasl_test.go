@@ -2,25 +2,14 @@ package kafka
 
 import (
 	"context"
-	"encoding/binary"
-	"errors"
-	"io"
 	"net"
-	"sync"
 	"testing"
-	"time"
 
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/config"
-)
-
-// API keys.
-const (
-	saslKeyMetadata     = 3
-	saslKeyListGroups   = 16
-	saslKeyHandshake    = 17
-	saslKeyAuthenticate = 36
+	"github.com/evenkeel/evenkeel/test/util/fakekafka"
+	"github.com/evenkeel/evenkeel/test/util/fakeserver"
 )
 
 // saslSession is the server side of a login.
@@ -32,154 +21,34 @@ type saslSession interface {
 // fakeSASLBroker supports one SASL mechanism, with SaslHandshake v0 and v1, and returns an
 // empty list of groups.
 type fakeSASLBroker struct {
-	addr      string
-	mechanism string
-	begin     func() saslSession
-	lifetime  time.Duration // session lifetime; 0 for none
-
-	mu     sync.Mutex
-	logins int // successful logins
+	fakekafka.SASL
+	addr string
 }
 
 func newFakeSASLBroker(t *testing.T, mechanism string, begin func() saslSession) *fakeSASLBroker {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	f := &fakeSASLBroker{addr: listener.Addr().String(), mechanism: mechanism, begin: begin}
-	var handlers sync.WaitGroup
-	handlers.Go(func() {
-		for {
-			conn, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			handlers.Go(func() {
-				defer conn.Close()
-				if err := f.serve(conn); err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, errRefused) {
-					t.Errorf("fake broker: %v", err)
-				}
-			})
+	f := &fakeSASLBroker{Mechanism: mechanism, Begin: func() fakekafka.SASLStep { return begin().step }}
+	afterLogin := func(r fakekafka.Request) fakekafka.Response {
+		switch {
+		case f.loginCount() == 0:
+			t.Errorf("got %s before a login", r.Key.Name())
+		case r.Key == keyMetadata:
+			return metadataV0Response()
+		case r.Key == keyListGroups && r.Version == 0:
+			return emptyResponse(r)
+		default:
+			t.Errorf("got unexpected %s v%d", r.Key.Name(), r.Version)
 		}
-	})
-	t.Cleanup(func() {
-		_ = listener.Close()
-		handlers.Wait()
-	})
+		return fakekafka.Response{Close: true}
+	}
+	f.addr = fakeserver.New(t, fakeserver.Listen(t), func(conn net.Conn) {
+		b := fakekafka.Broker{Errorf: t.Errorf, Handle: f.Handler(afterLogin)}
+		b.Serve(conn)
+	}).Addr().String()
 	return f
 }
 
-// errRefused closes the connection, as brokers do with SaslHandshake v0.
-var errRefused = errors.New("refused")
-
-func (f *fakeSASLBroker) loginCount() int {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.logins
-}
-
-// serve handles one connection.
-func (f *fakeSASLBroker) serve(conn net.Conn) error {
-	session := f.begin()
-	for {
-		request, err := readSASLFrame(conn)
-		if err != nil {
-			return err
-		}
-		key := int16(binary.BigEndian.Uint16(request))
-		version := int16(binary.BigEndian.Uint16(request[2:]))
-		client := int(binary.BigEndian.Uint16(request[8:]))
-		body := request[10+client:]
-		var response []byte
-		switch {
-		case key == saslKeyHandshake:
-			code := uint16(0)
-			if clientMessage := string(body[2:]); clientMessage != f.mechanism {
-				code = uint16(sarama.ErrUnsupportedSASLMechanism)
-			}
-			response = binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint16(nil, code), 0)
-			if version == 0 {
-				if err := writeSASLFrame(conn, append(request[4:8:8], response...)); err != nil {
-					return err
-				}
-				if err := f.legacyLogin(conn, session); err != nil {
-					return err
-				}
-				continue
-			}
-			session = f.begin() // renewal
-		case key == saslKeyAuthenticate && version == 1:
-			response = f.authenticate(session, body[4:])
-		case key == saslKeyMetadata && f.loginCount() > 0:
-			response = metadataV0Response().Body
-		case key == saslKeyListGroups && version == 0 && f.loginCount() > 0:
-			response = make([]byte, 6)
-		default:
-			return errors.New("unexpected request")
-		}
-		if err := writeSASLFrame(conn, append(request[4:8:8], response...)); err != nil {
-			return err
-		}
-	}
-}
-
-// authenticate returns the body of a SaslAuthenticate v1 response.
-func (f *fakeSASLBroker) authenticate(session saslSession, clientMessage []byte) []byte {
-	reply, done, err := session.step(clientMessage)
-	code := uint16(0)
-	message := ""
-	if err != nil {
-		code = uint16(sarama.ErrSASLAuthenticationFailed)
-		message = err.Error()
-	}
-	f.recordLogin(done && err == nil)
-	out := binary.BigEndian.AppendUint16(nil, code)
-	out = append(binary.BigEndian.AppendUint16(out, uint16(len(message))), message...)
-	out = append(binary.BigEndian.AppendUint32(out, uint32(len(reply))), reply...)
-	return binary.BigEndian.AppendUint64(out, uint64(f.lifetime.Milliseconds()))
-}
-
-// legacyLogin handles a login after SaslHandshake v0.
-func (f *fakeSASLBroker) legacyLogin(conn net.Conn, session saslSession) error {
-	for {
-		clientMessage, err := readSASLFrame(conn)
-		if err != nil {
-			return err
-		}
-		reply, done, err := session.step(clientMessage)
-		if err != nil {
-			return errRefused
-		}
-		f.recordLogin(done)
-		if err := writeSASLFrame(conn, reply); err != nil || done {
-			return err
-		}
-	}
-}
-
-func (f *fakeSASLBroker) recordLogin(success bool) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if success {
-		f.logins++
-	}
-}
-
-func readSASLFrame(r io.Reader) ([]byte, error) {
-	var size [4]byte
-	if _, err := io.ReadFull(r, size[:]); err != nil {
-		return nil, err
-	}
-	frame := make([]byte, binary.BigEndian.Uint32(size[:]))
-	_, err := io.ReadFull(r, frame)
-	return frame, err
-}
-
-func writeSASLFrame(w io.Writer, frame []byte) error {
-	_, err := w.Write(append(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame...))
-	return err
-}
+func (f *fakeSASLBroker) loginCount() int { return int(f.Accepted.Load()) }
 
 // newLogin returns the login for a configuration.
 func newLogin(t *testing.T, c config.SASL) Login {

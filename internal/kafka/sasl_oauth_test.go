@@ -120,7 +120,7 @@ func TestOAuthLoginRenewal(t *testing.T) {
 	broker := newFakeSASLBroker(t, "OAUTHBEARER", func() saslSession {
 		return bearerSession{func() string { return "n,,\x01auth=Bearer " + e.token() + "\x01\x01" }}
 	})
-	broker.lifetime = time.Millisecond
+	broker.Lifetime = time.Millisecond
 	client, err := logInTo(t, newLogin(t, e.sasl()), broker.addr, sarama.SASLHandshakeV1)
 	if err != nil {
 		t.Fatal(err)

@@ -24,6 +24,8 @@ import (
 	"time"
 
 	"github.com/xdg-go/scram"
+
+	"github.com/evenkeel/evenkeel/test/util/fakekafka"
 )
 
 // secrets maps places in the configuration to their secrets.
@@ -109,10 +111,10 @@ func (s *secretsTest) cluster(name, address, sasl, more string) {
 }
 
 // broker adds a cluster with a fake broker and expects a login there.
-func (s *secretsTest) broker(t *testing.T, name string, begin func() func([]byte) ([]byte, bool, error), sasl string) {
-	f := &fakeBroker{begin: begin}
-	s.cluster(name, startTCPServer(t, f.serve), sasl, "")
-	s.reached[name] = func() bool { return f.logins.Load()+f.denied.Load() > 0 }
+func (s *secretsTest) broker(t *testing.T, name string, begin func() fakekafka.SASLStep, sasl string) {
+	f := &fakekafka.SASL{Begin: begin}
+	s.cluster(name, startSASLBroker(t, f), sasl, "")
+	s.reached[name] = func() bool { return f.Accepted.Load()+f.Rejected.Load() > 0 }
 }
 
 func newSecretsTest(t *testing.T) *secretsTest {
@@ -153,8 +155,7 @@ func (s *secretsTest) kerberos(t *testing.T) {
   kdc = %s
  }
 `, startTCPServer(t, echo)))
-	broker := &fakeBroker{begin: rejectWithEcho}
-	address := startTCPServer(t, broker.serve)
+	address := startSASLBroker(t, &fakekafka.SASL{Begin: rejectWithEcho})
 	kerberos := fmt.Sprintf("kerberos: {realm: X.ORG, config_file: %q", conf)
 	s.cluster(
 		"kerberos-password",
