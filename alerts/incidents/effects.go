@@ -61,7 +61,7 @@ func (p *pass) addEffects(all []*finding) []*finding {
 }
 
 func (e *effects) addCause(f *finding) {
-	if isAbsent(f.Problem) {
+	if f.IsAbsent() {
 		return
 	}
 	e.byKey[f.Key] = later(e.byKey[f.Key], f)
@@ -89,7 +89,7 @@ func later(a, b *finding) *finding {
 func (e *effects) attributeGroups(all []*finding) {
 	outages := map[string]*cluster.Problem{}
 	for i := range e.s.Problems {
-		if isAbsent(&e.s.Problems[i]) {
+		if e.s.Problems[i].IsAbsent() {
 			continue
 		}
 		for _, name := range e.s.Problems[i].WaitingGroups {

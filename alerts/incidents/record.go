@@ -119,7 +119,7 @@ func (r *Record) Observe(s *cluster.Snapshot, isFirstShard bool) []Notification 
 		Record:      r,
 		s:           s,
 		now:         s.Finished,
-		restarting:  restartingNodes(s),
+		restarting:  cluster.RestartingNodes(s),
 		linked:      make(map[link]*live, 2*len(r.members)),
 		isOvertaken: map[findingKey]bool{},
 		listed:      map[cluster.ProblemKey]bool{},

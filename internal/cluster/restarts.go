@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"cmp"
+	"slices"
 	"time"
 )
 
@@ -69,6 +70,17 @@ func InAnnouncedRestart(s *Snapshot, node string, at time.Time) bool {
 // KnowsISRs reports whether a poll has read the registered brokers and the ISRs of all partitions.
 func KnowsISRs(s *Snapshot) bool {
 	return s.Summary != nil && s.Summary.StatesKnown && s.Summary.RegistryKnown
+}
+
+// RestartingNodes returns the nodes that are down or catching up, sorted by name.
+func RestartingNodes(s *Snapshot) (nodes []string) {
+	for node := range s.Restarts {
+		if r, found := LastRestart(s, node); found && r.IsUnderway(s.Finished) {
+			nodes = append(nodes, node)
+		}
+	}
+	slices.Sort(nodes)
+	return nodes
 }
 
 // LastRestart returns the latest restart of a node, if it had one within the last day.
