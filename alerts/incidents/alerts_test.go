@@ -12,6 +12,7 @@ import (
 
 // observe adds the fired alerts to a snapshot, and records it. It continues them from the record, as an upgrade does.
 func (s *scene) observe(snapshot *cluster.Snapshot) []Notification {
+	problems.Classify(snapshot, snapshot.Problems)
 	limit := s.settings.MaxPollAge
 	wasFrozen := limit > 0 && snapshot.Started.Sub(s.LastPoll) > limit
 	snapshot.Alerts = s.Fired().Next(snapshot, problems.AlertsOfShard(snapshot, true), wasFrozen || !s.hasPolled).Alerts

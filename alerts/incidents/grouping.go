@@ -137,7 +137,7 @@ func (p *pass) comesBack(f *finding, in *live) bool {
 		return slices.ContainsFunc(nodes, in.hadNode)
 	}
 	// A crash does not continue planned work, and planned work does not continue a crash.
-	if f.scope == ScopeCluster && in.IsPlanned != p.isPlanned(f) {
+	if f.scope == ScopeCluster && in.IsPlanned != f.IsPlanned {
 		return false
 	}
 	// An imbalance follows the fault of a broker that is waiting to lead again.

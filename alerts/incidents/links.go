@@ -55,7 +55,7 @@ func (p *pass) linksOf(f *finding) (all []link) {
 	for _, node := range f.nodes() {
 		add("node", node)
 	}
-	if work := p.plannedWorkOf(f); work != "" {
+	if work := plannedWorkOf(f); work != "" {
 		add("planned", work)
 	}
 	// Only the first shard records an outage. On the others, its groups still belong together.
@@ -103,9 +103,9 @@ func (p *pass) nodesOf(f *finding) []string {
 func nodeSubject(node string) string { return "node " + node }
 
 // plannedWorkOf returns subjectRoll or subjectMaintenance, or "" for a fault.
-func (p *pass) plannedWorkOf(f *finding) string {
+func plannedWorkOf(f *finding) string {
 	switch {
-	case !p.isPlanned(f):
+	case !f.IsPlanned:
 		return ""
 	case f.Decision.Rule == cluster.RuleMaintenance:
 		return subjectMaintenance
