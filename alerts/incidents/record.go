@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/evenkeel/evenkeel/alerts/problems/groups"
 	"github.com/evenkeel/evenkeel/alerts/totals"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -31,12 +32,11 @@ type Record struct {
 	header
 	settings Settings
 	// live contains the incidents that can still change, the oldest first.
-	live    []*live
-	archive archive
-	members map[findingKey]*member
-	firing  map[alertKey]*firing
-	// troubledSince contains since when groups without an alert have been stopped or falling behind.
-	troubledSince map[string]time.Time
+	live     []*live
+	archive  archive
+	members  map[findingKey]*member
+	firing   map[alertKey]*firing
+	troubles groups.Troubles
 	// events contains the events of the last day, the oldest first.
 	events []Event
 	// hasPolled is false until this process has recorded a poll, and again after it has been suspended.
