@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/alerts/problems"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/util/humanize"
 )
@@ -28,7 +29,7 @@ func TopicsOf(g *cluster.Group) []string {
 func (p *pass) addEarlierChanges(findings []*finding) {
 	for _, f := range findings {
 		if f.member != nil && f.group != nil {
-			f.member.in.noteTopicsOf(f.group, p.ownerOf(f.Key))
+			f.member.in.noteTopicsOf(f.group, problems.OwnerOf(p.s, f.Key))
 		}
 	}
 	for _, in := range p.live {

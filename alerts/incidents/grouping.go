@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/alerts/problems"
 	"github.com/evenkeel/evenkeel/alerts/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -166,7 +167,7 @@ func (p *pass) mayBeRecentFor(f *finding, nodes []string, known *Problem) bool {
 		return true
 	}
 	// Otherwise the broker may only have been a suspect, such as one end of a lagging link.
-	return subjectOf(f.Key) != cluster.SubjectBroker
+	return problems.AffectedBy(f.Key) != cluster.SubjectBroker
 }
 
 func (p *pass) sharesSubject(f *finding, in *live) bool {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/alerts/alert"
+	"github.com/evenkeel/evenkeel/alerts/problems"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/util/humanize"
 )
@@ -110,7 +111,7 @@ func byDuration(a, b *Problem) int {
 
 func (p *Problem) hasAlerted() bool { return p.Rule == cluster.RuleFiring }
 
-func (p *Problem) isEffect() bool { return p.Outage != "" || isEffectKind(p.Key.Kind) }
+func (p *Problem) isEffect() bool { return p.Outage != "" || problems.IsEffect(p.Key.Kind) }
 
 func (p *Problem) severity() (s cluster.Severity) {
 	// It accepts any text.

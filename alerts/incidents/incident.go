@@ -1,8 +1,8 @@
 // Package incidents records what has happened in a cluster during the last 30 days, and whom it has notified. It only
 // observes: nothing that decides may read it.
 //
-// An incident is an outage, or a problem outside one, from its start to its end. Each poll yields findings, which are
-// the problems worth recording (findings.go). These include the effects of an outage on groups and topics (effects.go).
+// An incident is an outage, or a problem outside one, from its start to its end. The findings of a poll are the problems
+// that package problems calls notable (findings.go), and their effects, each of which counts for its last cause (causes.go).
 // A new finding joins the incident that it has a link to, or starts one (links.go, grouping.go). It is then a member of
 // that incident until a poll no longer has it (members.go). One of an incident's problems is its headline (headline.go).
 // Once nothing can join an incident any more, it moves to the archive (archive.go).

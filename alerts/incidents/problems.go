@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/alerts/alert"
+	"github.com/evenkeel/evenkeel/alerts/problems"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -46,7 +47,7 @@ func (p *pass) begin(m *member, f *finding, start time.Time) {
 		m.known.EndedAfter = time.Time{}
 		return
 	}
-	added := &Problem{Outage: shorten(f.outage), Owner: p.ownerOf(f.Key)}
+	added := &Problem{Outage: shorten(f.outage), Owner: problems.OwnerOf(p.s, f.Key)}
 	added.Headline = Headline{Key: f.key.ProblemKey, State: f.stage, Start: start}
 	added.OrEarlier = f.OrEarlier && start.Equal(f.start)
 	if f.stage == stageOlder {
@@ -87,17 +88,6 @@ func (p *pass) listedSubjects(in *live, kind cluster.ProblemKind) map[cluster.Pr
 		}
 	}
 	return p.listed
-}
-
-func (p *pass) ownerOf(key cluster.ProblemKey) string {
-	switch subjectOf(key) {
-	case cluster.SubjectGroup:
-		return p.s.Owners.Groups[key.Subject]
-	case cluster.SubjectTopic:
-		return p.s.Owners.Topics[key.Subject]
-	default:
-		return ""
-	}
 }
 
 // keepTexts keeps the worst effects of a problem, and the title that has been true for most of its time. These may be

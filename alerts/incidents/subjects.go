@@ -9,21 +9,13 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// subjectOf returns what has a problem. It also knows the kinds that only the record has.
-func subjectOf(key cluster.ProblemKey) cluster.ProblemSubject {
-	if isEffectKind(key.Kind) {
-		return effectKinds[key.Kind].subject
-	}
-	return problems.SubjectOf(key)
-}
-
 func (p *Problem) isOf(subject cluster.ProblemSubject, name string) bool {
-	return p.Key.Subject == shortenName(name) && subjectOf(p.Key) == subject
+	return p.Key.Subject == shortenName(name) && problems.AffectedBy(p.Key) == subject
 }
 
 // namesOf returns the list that has the subject of a problem, or nil if that is neither a group nor a topic.
 func (s *Summary) namesOf(key cluster.ProblemKey) *Names {
-	switch subjectOf(key) {
+	switch problems.AffectedBy(key) {
 	case cluster.SubjectGroup:
 		return &s.Groups
 	case cluster.SubjectTopic:

@@ -2,36 +2,14 @@ package incidents
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/alerts/problems"
 	"github.com/evenkeel/evenkeel/alerts/problems/groups"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/util/humanize"
 )
-
-// A topic has no problem of its own in an outage or a reassignment, and neither has a group without lag. These kinds give
-// them their own times in the record.
-const (
-	kindTopicOffline    cluster.ProblemKind = "offline topic"
-	kindTopicRejecting  cluster.ProblemKind = "rejecting topic"
-	kindTopicReassigned cluster.ProblemKind = "reassigned topic"
-	kindGroupWaiting    cluster.ProblemKind = "waiting group"
-)
-
-var effectKinds = map[cluster.ProblemKind]struct {
-	subject cluster.ProblemSubject
-	format  string
-}{
-	kindTopicOffline:    {cluster.SubjectTopic, "Topic %s has offline partitions"},
-	kindTopicRejecting:  {cluster.SubjectTopic, "Topic %s is rejecting writes"},
-	kindTopicReassigned: {cluster.SubjectTopic, "Topic %s is being reassigned"},
-	kindGroupWaiting:    {cluster.SubjectGroup, "Consumer group %s depends on unavailable partitions"},
-}
-
-func isEffectKind(kind cluster.ProblemKind) bool { return effectKinds[kind].format != "" }
 
 // effects attributes the unhealthy partitions of a poll to the findings that cause them.
 type effects struct {
@@ -51,10 +29,12 @@ func (p *pass) addEffects(all []*finding) []*finding {
 		}
 	}
 	e.attributeGroups(all)
-	e.attributePartitions()
+	if len(e.byKey) > 0 {
+		problems.EachDamage(p.s, e.attributeDamage)
+	}
 	if cause := e.byKey[cluster.KeyReassignment]; cause != nil && cause.Observed {
 		for _, topic := range movedTopics(p.s) {
-			e.effect(kindTopicReassigned, topic, cause)
+			e.effect(problems.KindTopicReassigned, topic, cause)
 		}
 	}
 	return append(all, slices.SortedFunc(maps.Values(e.found), func(a, b *finding) int { return compareKeys(a.key, b.key) })...)
@@ -116,7 +96,7 @@ func (e *effects) attributeGroups(all []*finding) {
 	}
 	for name, outage := range outages {
 		if cause := e.byKey[outage.Key]; cause != nil {
-			e.effect(kindGroupWaiting, name, cause)
+			e.effect(problems.KindGroupWaiting, name, cause)
 		}
 	}
 }
@@ -129,84 +109,45 @@ func (p *pass) outageTitle(cause *cluster.Problem) string {
 	return cmp.Or(cause.Steady.Text, cause.Text)
 }
 
-func (e *effects) attributePartitions() {
-	metadata, ok := e.s.Metadata.Get()
-	if !ok || !cluster.KnowsISRs(e.s) || len(e.byKey) == 0 {
-		return
-	}
-	registered := e.s.RegisteredBrokers()
-	for t, partition := range metadata.Partitions() {
-		if !t.Deleting && partition.State != cluster.StateUnknown {
-			e.attributePartition(t, partition, partition.Health(t.MinISROf(partition), registered))
-		}
-	}
+var onePartition = [...]Peaks{
+	cluster.TopicOffline:         {OfflinePartitions: 1},
+	cluster.TopicUnderMinISR:     {UnderMinISRPartitions: 1},
+	cluster.TopicUnreachable:     {UnreachablePartitions: 1},
+	cluster.TopicUnderReplicated: {UnderReplicatedPartitions: 1},
 }
 
-func (e *effects) attributePartition(t *cluster.Topic, p *cluster.Partition, health cluster.PartitionHealth) {
-	if cause := e.byBroker[p.Leader]; cause != nil && health != cluster.PartitionOffline && e.isSilent(p.Leader) {
-		cause.peaks.UnreachablePartitions++
-	}
-	if health == cluster.PartitionHealthy || health == cluster.PartitionUnknown {
-		return
-	}
-	missing := p.MissingReplicas()
-	if cause := e.causeOf(missing, cluster.KeyReplicasLag); cause != nil && len(missing) > 0 {
-		cause.peaks.UnderReplicatedPartitions++
-	}
-	switch health {
-	case cluster.PartitionOffline:
-		if cause := e.causeOf(p.Replicas, cluster.KeyOffline); cause != nil {
-			cause.peaks.OfflinePartitions++
-			e.effect(kindTopicOffline, t.Name, cause).peaks.OfflinePartitions++
-		}
-	case cluster.PartitionUnderMinISR:
-		if cause := e.causeOf(missing, cluster.KeyMinISR, cluster.KeyReplicasLag); cause != nil {
-			cause.peaks.UnderMinISRPartitions++
-			e.effect(kindTopicRejecting, t.Name, cause).peaks.UnderMinISRPartitions++
-		}
-	}
-}
-
-func (e *effects) isSilent(id int32) bool {
-	b := e.s.Broker(id)
-	return b != nil && b.Probe.Status != cluster.BrokerUnknown && !b.Probe.Answered()
-}
-
-// causeOf returns the last finding of some brokers, or else the first that exists of some keys, or nil.
-func (e *effects) causeOf(brokers []int32, keys ...cluster.ProblemKey) (cause *finding) {
-	for _, id := range brokers {
+// attributeDamage counts a partition for the last finding that has affected it.
+func (e *effects) attributeDamage(d *problems.Damage, topic string, suspects []int32) {
+	var cause *finding
+	for _, id := range suspects {
 		cause = later(cause, e.byBroker[id])
 	}
-	for _, key := range keys {
+	for _, key := range d.OtherCauses {
 		cause = cmp.Or(cause, e.byKey[key])
 	}
-	return cause
+	if cause == nil {
+		return
+	}
+	cause.peaks.addPartitions(onePartition[d.Health])
+	if d.Effect != "" {
+		e.effect(d.Effect, topic, cause).peaks.addPartitions(onePartition[d.Health])
+	}
 }
 
-// effect returns the finding for an effect on a topic or group. The alert of its last cause covers it.
+// effect returns the finding for an effect on a topic or group, which belongs to its last cause.
 func (e *effects) effect(kind cluster.ProblemKind, name string, cause *finding) *finding {
 	key := cluster.ProblemKey{Kind: kind, Subject: name}
 	earlier := e.found[key]
 	if earlier != nil && !cause.start.After(earlier.cause.start) {
 		return earlier
 	}
-	p := &cluster.Problem{
-		Key:       key,
-		Severity:  cause.Severity,
-		Text:      fmt.Sprintf(effectKinds[kind].format, humanize.Printable(name)),
-		Observed:  cause.Observed || kind != kindGroupWaiting,
-		OrEarlier: cause.OrEarlier && e.members[cause.key] == nil,
-		Decision:  cause.Decision,
-	}
-	if len(cause.alerts) > 0 {
-		p.Decision = cluster.Decision{Rule: cluster.RuleCovered, Alert: cause.alerts[0].Name}
-	}
-	f := newFinding(p, e.now)
+	f := newFinding(problems.NewEffect(key, cause.Problem, cause.alerts), e.now)
+	f.OrEarlier = cause.OrEarlier && e.members[cause.key] == nil
 	f.cause = cause
 	if earlier != nil {
 		f.peaks = earlier.peaks
 	}
-	if kind != kindTopicReassigned {
+	if kind != problems.KindTopicReassigned {
 		f.outage = e.outageTitle(cause.Problem)
 	}
 	e.found[key] = f
