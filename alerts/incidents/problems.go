@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/evenkeel/evenkeel/alerts/alert"
+	"github.com/evenkeel/evenkeel/alerts/alertstate"
 	"github.com/evenkeel/evenkeel/alerts/problems"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -133,45 +133,27 @@ func (p *pass) keepTexts(m *member, f *finding) {
 	known.Brokers = union(known.Brokers, f.Brokers)
 }
 
-// keepDecision keeps the decision that says most. An alert that has fired counts first, and then one that has covered
-// the problem.
+// keepDecision stores the alerts that have fired for a problem, and the decision that says most.
 func (p *pass) keepDecision(known *Problem, f *finding) {
 	for _, a := range f.alerts {
 		if !p.now.Before(a.Fires) && !slices.Contains(known.Fired, a.Name) {
 			known.Fired = append(slices.Clone(known.Fired), a.Name)
 		}
 	}
-	rule := f.Decision.Rule
-	name := f.Decision.Alert
-	exemption := ""
-	switch {
-	case f.hasFired(p.now):
-		rule = cluster.RuleFiring
-		name = f.alerts[slices.IndexFunc(f.alerts, func(a cluster.AlertState) bool { return !p.now.Before(a.Fires) })].Name
-	case len(f.alerts) > 0:
-		rule = cluster.RulePending
-		name = f.alerts[0].Name
-	case f.group != nil && f.group.Exemption != "":
-		rule = ruleExempt
-		exemption = shorten(f.group.Exemption)
-	}
 	isCoveredByFired := known.Rule == cluster.RuleCovered && (known.HasFired || p.hasFired(known.Alert))
 	known.HasFired = isCoveredByFired || known.Rule == cluster.RuleFiring
-	switch {
-	case known.Rule == cluster.RuleFiring, rule == known.Rule && name == known.Alert:
-		return
-	case isCoveredByFired && rule != cluster.RuleFiring:
-		return
-	// A broker that was down is unreachable while it starts.
-	case rule == cluster.RulePending && known.Rule == rule && alert.Importance(known.Alert) < alert.Importance(name):
-		return
-	// A problem that is only information at its end was worth recording for another reason.
-	case known.Rule != "" && (rule == cluster.RuleInformation || rule == cluster.RuleExpected && known.Rule != cluster.RuleInformation):
+	next := alertstate.Progress(f.Problem, f.alerts, p.now)
+	exemption := ""
+	if len(f.alerts) == 0 && f.group != nil && f.group.Exemption != "" {
+		next.Rule = ruleExempt
+		exemption = shorten(f.group.Exemption)
+	}
+	if !alertstate.Supersedes(next, cluster.Decision{Rule: known.Rule, Alert: known.Alert}, known.HasFired) {
 		return
 	}
-	known.Rule = rule
-	known.Alert = name
-	known.HasFired = rule == cluster.RuleFiring
+	known.Rule = next.Rule
+	known.Alert = next.Alert
+	known.HasFired = next.Rule == cluster.RuleFiring
 	known.Exemption = exemption
 	p.change(saveTimeline)
 }
