@@ -13,12 +13,11 @@ const maxMoves = 10
 
 // MoveAway returns the steps that empty a removed broker, and how many bytes they copy to each other broker. It leaves
 // room for the plans of other problems.
-func MoveAway(s *cluster.Snapshot, broker int32, others []cluster.Problem) (steps advice.Advice, copies map[int32]int64) {
+func MoveAway(s *cluster.Snapshot, metadata *cluster.TopicMetadata, broker int32, others []cluster.Problem) (steps advice.Advice, copies map[int32]int64) {
 	if wait, isBlocked := cluster.ReassignmentObstacle(s); isBlocked {
 		return wait, nil
 	}
-	p := newPlanner(s, others)
-	metadata, _ := s.Metadata.Get()
+	p := newPlanner(s, metadata, others)
 	var shrunk, unplaced cluster.Names
 	for t, partition := range metadata.Partitions() {
 		if !slices.Contains(partition.Replicas, broker) || t.Deleting || len(p.moves) == maxMoves {

@@ -30,7 +30,7 @@ func (a *assessment) suggest(all exposures, fix placement, condition string) {
 		a.Finding.Advice.Add(wait)
 		return
 	}
-	r := lossRepair{planner: newPlanner(s, a.others)}
+	r := lossRepair{planner: newPlanner(s, a.allTopics, a.others)}
 	for _, e := range all.worst() {
 		r.addTopic(e, fix)
 	}

@@ -8,11 +8,7 @@ import (
 )
 
 // checkServerData reports each ZooKeeper server whose data differs from that of most others.
-func checkServerData(d *detect.Detector) {
-	e := d.Snapshot.Ensemble
-	if e == nil {
-		return
-	}
+func checkServerData(d *detect.Detector, e *cluster.Ensemble) {
 	for _, server := range e.Replicas() {
 		if !d.Snapshot.History.HasDiverged(server.Name) {
 			continue
