@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/schedule"
 )
 
 // runJob writes 100 messages per poll to each partition, of which a job reads some. It commits once in a period, each
@@ -63,7 +64,7 @@ func TestCheckpointsDelayNoAlert(t *testing.T) {
 			var g cluster.Group
 			for range 16 * time.Minute / interval {
 				g = f.poll()
-				if g.Waited.Duration() > max(g.MaxLag, longestUsual(g.UsualWait)) && g.LateSince.IsZero() {
+				if g.Waited.Duration() > max(g.MaxLag, schedule.LongestUsual(g.UsualWait)) && g.LateSince.IsZero() {
 					f.t.Fatalf("not lagging after %s: %s", g.Waited.Duration(), g.Exemption)
 				}
 			}

@@ -1,22 +1,23 @@
 // Package lag decides from consecutive snapshots whether consumer groups are lagging.
 //
-// Each snapshot passes once through these stages, in this order (see [Tracker.Observe] and group.evaluate):
+// Each stage is a package below this one, and the [Tracker] only calls them, in this order (see pipeline.evaluate):
 //
-//  1. Log history: when each log reached which offset (logs.go, timeline.go, search.go, lookups.go, saved_logs.go).
-//  2. Commits: what the group has committed, when it was active, and which topics it consumes (commits.go,
-//     topics.go).
-//  3. Age: a lower and an upper bound for the age of the oldest unread message (age.go).
-//  4. Status: whether the group keeps up and why not (status.go and the rules in window.go), and whether retention
-//     has deleted unread messages (losses.go).
-//  5. Expectation: whether anybody expects the group to consume (exemptions.go), and whether it is usually behind at
-//     this time or is catching up on a backlog (schedule.go). Logs keep less history for unused groups (parking.go).
-//  6. Decision: whether the group is lagging (decision.go).
-//  7. Forecast: when it will catch up or lose messages (forecast.go).
+//  1. timeline: when each log reached which offset.
+//  2. commits: what the group has committed, when it was active, and which topics it consumes.
+//  3. age: a lower and an upper bound for the age of the oldest unread message.
+//  4. members: whether the group keeps rebalancing, or lacks workers.
+//  5. status: whether it keeps up, and why not.
+//  6. capacity: whether more members would help.
+//  7. retention: whether unread messages were deleted.
+//  8. usage: whether anybody expects the group to consume.
+//  9. schedule: whether it is usually behind at this time, or is catching up on a backlog.
+//  10. decision: whether it is lagging.
+//  11. retention again: when it will catch up or lose messages.
 //
 // A group is behind if the lower bound exceeds its objective, and on time if the upper bound does not. Otherwise
-// nothing changes. A group that is behind is lagging unless stage 5 finds an excuse.
+// nothing changes. A group that is behind is lagging unless it is unused or its schedule excuses it.
 //
-// Each stage has its own part of the state, and writes no other. It sees the results of earlier stages for this poll,
-// and those of later stages for the previous one. What the state file contains is in [GroupMemory] and [SavedLog].
+// A stage gets its own state and what it reads, and imports only earlier stages and window. It returns what later stages
+// need, and sets its fields of the snapshot's group. What the state file contains is in [GroupMemory] and [SavedLog].
 // What only this process knows is in history.
 package lag

@@ -1,12 +1,18 @@
 package lag
 
 import (
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/util/memory"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/age"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/commits"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/decision"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/members"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/retention"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/schedule"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/status"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/usage"
+	"github.com/evenkeel/evenkeel/internal/util/lazymap"
 )
 
 // GroupMemory is what evenkeel remembers of a consumer group beyond the life of one process. Each embedded struct is the
@@ -27,14 +33,17 @@ type GroupMemory struct {
 	Protocol string               `json:"protocol,omitempty"`
 	Logs     map[string]GroupLogs `json:"logs,omitempty"`
 
-	activity
-	consumption
-	status
-	losses
-	usage
-	schedule
-	decision
-	forecast
+	commits.Memory
+	status.Status
+	Trend age.Trend `json:"trend,omitzero"`
+	// Capacity is shared with snapshots, so it is replaced instead of changed.
+	Capacity *cluster.Capacity `json:"capacity,omitempty"`
+	members.WorkerGroup
+	retention.Losses
+	usage.Usage
+	schedule.Schedule
+	decision.Decision
+	retention.Forecast
 }
 
 // LaggingTopics are the topics in which a group was lagging when its offsets were last known.
@@ -43,94 +52,12 @@ type LaggingTopics struct {
 	Seen  time.Time `json:"seen"`
 }
 
-// GroupLogs is what evenkeel has learned about the logs of one topic of a group.
+// GroupLogs is what the stages have learned about the logs of one topic of a group.
 type GroupLogs struct {
-	// ReachedEnd and Witness belong to the age stage. ReachedEnd has a bit for each partition in which the group has
-	// committed the very end of the log. It is only kept in clusters with transactions.
-	ReachedEnd []byte  `json:"reached_end,omitempty"`
-	Witness    Witness `json:"witness,omitzero"`
-	// Committed belongs to the consumption stage. It is the sum of the committed offsets while only a commit can show
-	// which of several topics the group consumes, and 0 otherwise.
+	age.SavedAges
+	// Committed is [commits.Topic.SavedSum].
 	Committed int64 `json:"committed,omitempty"`
-	// Overtaken belongs to the status stage. It is how far the committed offsets are before the starts of the logs.
-	Overtaken int64 `json:"overtaken,omitempty"`
-	// MessageSize and LosesBySize belong to the forecast. MessageSize is the last known average, if the topic has
-	// retention.bytes. LosesBySize is true if the expected loss is due to that setting.
-	MessageSize float64 `json:"message_size,omitempty"`
-	LosesBySize bool    `json:"loses_by_size,omitempty"`
-}
-
-// newMemory returns the memory of a group at first sight. It is only known to be new if the previous snapshot had all groups.
-func (p *poll) newMemory(g *cluster.Group) *GroupMemory {
-	isNew := p.hadAllGroups && p.wereUnread[g.Name] == nil
-	if g.InZooKeeper {
-		isNew = p.hadOldGroups
-	}
-	m := &GroupMemory{Known: p.now, Established: !isNew}
-	if p.now.Sub(p.previous) <= handoverTime {
-		m.ActiveSince = p.now
-		m.IsBrief = isNew
-	}
-	return m
-}
-
-// Memory returns what has to survive a restart, by group. The caller owns the map, but must not change the maps and
-// slices of a group.
-func (t *Tracker) Memory() map[string]GroupMemory {
-	all := make(map[string]GroupMemory, len(t.memories)-len(t.unsaved))
-	for name, m := range t.memories {
-		if t.unsaved[name] {
-			continue
-		}
-		all[name] = *m
-	}
-	return all
-}
-
-// limitSaved leaves out the groups that were deleted first if there are too many. Each poll copies the saved groups
-// while the previous copy is still in use, so they may only take a part of the memory.
-func (t *Tracker) limitSaved(deleted []string) {
-	t.unsaved = nil
-	const bytesPerGroup = 15_000
-	excess := min(len(t.memories)-int(memory.MaxGroupMemory()/bytesPerGroup), len(deleted))
-	if excess <= 0 {
-		return
-	}
-	slices.SortFunc(deleted, func(a, b string) int { return t.memories[a].Seen.Compare(t.memories[b].Seen) })
-	for _, name := range deleted[:excess] {
-		t.unsaved = put(t.unsaved, name, true)
-	}
-}
-
-// Restore restores what Memory and Logs have returned in an earlier process. It must be called before the first Observe.
-func (t *Tracker) Restore(groups map[string]GroupMemory, logs map[string]SavedLog) {
-	t.logs.saved = maps.Clone(logs)
-	for name, m := range groups {
-		t.memories[name] = &m
-		if m.Seen.After(t.previous) {
-			t.previous = m.Seen
-		}
-	}
-	// Until groups can be read, those that the last poll did not find count as deleted, unless they are lagging.
-	var absent []string
-	for name, m := range t.memories {
-		if m.Seen.Before(t.previous) && !m.isLagging() {
-			absent = append(absent, name)
-		}
-	}
-	t.limitSaved(absent)
-}
-
-// unshare copies the maps and slices that the stages change in place, because saved copies of the group share them.
-// Groups that no longer exist are never changed, so theirs are in memory only once.
-func (m *GroupMemory) unshare() {
-	m.Consumed = slices.Clone(m.Consumed)
-	m.UnreadSince = maps.Clone(m.UnreadSince)
-	m.Logs = maps.Clone(m.Logs)
-	m.Arrived = maps.Clone(m.Arrived)
-	for topic, partitions := range m.Arrived {
-		m.Arrived[topic] = maps.Clone(partitions)
-	}
+	retention.SavedLimits
 }
 
 func (m *GroupMemory) savedGroup() cluster.SavedGroup {
@@ -147,22 +74,22 @@ func (m *GroupMemory) setLogs(topic string, l GroupLogs) {
 		delete(m.Logs, topic)
 		return
 	}
-	m.Logs = put(m.Logs, topic, l)
+	m.Logs = lazymap.Put(m.Logs, topic, l)
 }
 
 // forgetOffsets resets the stages that depend on the offsets of a deleted group. A new group of its name has others.
 func (m *GroupMemory) forgetOffsets() {
-	m.forgetWaiting()
-	m.decision = decision{}
-	m.forecast = forecast{}
+	m.ForgetWaiting()
+	m.Decision = decision.Decision{}
+	m.Forecast = retention.Forecast{}
 }
 
 // expires returns when Kafka deletes the offsets of a group that stays inactive, or zero if that is unknown.
 func (m *GroupMemory) expires(retention time.Duration) time.Time {
-	if m.lastActive().IsZero() || retention == 0 || m.InZooKeeper {
+	if m.LastActive().IsZero() || retention == 0 || m.InZooKeeper {
 		return time.Time{}
 	}
-	return m.lastActive().Add(retention)
+	return m.LastActive().Add(retention)
 }
 
 // expiryPrecision is how exactly evenkeel knows when offsets expire.
@@ -172,5 +99,5 @@ const expiryPrecision = 10 * time.Minute
 // vanished earlier, a person has deleted it.
 func (m *GroupMemory) hasExpired(retention time.Duration) bool {
 	expires := m.expires(retention)
-	return m.isLagging() && !expires.IsZero() && m.Seen.After(expires.Add(-expiryPrecision))
+	return m.IsLagging() && !expires.IsZero() && m.Seen.After(expires.Add(-expiryPrecision))
 }

@@ -9,26 +9,6 @@ import (
 	"github.com/evenkeel/evenkeel/test/util/clustertest"
 )
 
-func TestForgetDeletedTopic(t *testing.T) {
-	for _, isOmitted := range []bool{false, true} {
-		m := &GroupMemory{Consumed: []string{"orders"}}
-		g := &group{
-			poll:    &poll{Tracker: NewTracker(interval), metadata: &cluster.TopicMetadata{}},
-			Group:   &cluster.Group{OmitsDeletedTopics: isOmitted},
-			history: &history{lost: map[string]int{"orders": 5}},
-			memory:  m,
-		}
-		m.consumption.observe(g)
-		m.losses.observe(g)
-		if got := m.hasConsumed("orders"); got != isOmitted {
-			t.Errorf("OmitsDeletedTopics is %t, and the topic counts as consumed: %t", isOmitted, got)
-		}
-		if len(g.Lost) > 0 {
-			t.Errorf("OmitsDeletedTopics is %t, and lost messages remain: %v", isOmitted, g.Lost)
-		}
-	}
-}
-
 // A job without members has left a topic. Only its next commit shows that.
 func TestCommitDuringRestartShowsTopics(t *testing.T) {
 	for _, commits := range []bool{false, true} {

@@ -2,10 +2,17 @@ package lag
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/commits"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/timeline"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/usage"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/window"
+	"github.com/evenkeel/evenkeel/internal/util/lazymap"
+	"github.com/evenkeel/evenkeel/internal/util/memory"
 )
 
 const (
@@ -18,10 +25,45 @@ const (
 	minGroupRetention = 5 * time.Minute
 )
 
+// The poll and the state file know these types of the timeline only through this package.
+type (
+	// Search finds out when some messages of one log were written.
+	Search = timeline.Search
+	// TimestampOffset is the response to a lookup of a Search.
+	TimestampOffset = timeline.TimestampOffset
+	// SavedLog is what the state file contains of the logs of a topic.
+	SavedLog = timeline.SavedLog
+)
+
+// OffsetLookups contains the offsets that the next poll should query in addition to log start and end offsets, to
+// learn more about lagging groups. Both maps are by topic and partition.
+type OffsetLookups struct {
+	LastStable map[string]map[int32]bool
+	// Since asks for the first offset with at least this timestamp.
+	Since map[string]map[int32]time.Time
+	// PastEpochs returns the leader epochs whose ends to ask for, by partition, once the high watermarks of a topic have
+	// been read. It may be nil.
+	PastEpochs func(*cluster.Topic) map[int32]int32
+
+	// tracker knows which ages are missing; see [Searches]. It may be nil.
+	tracker *Tracker
+	// hasNextPoll is true if another poll will follow, so that a search may wait for it.
+	hasNextPoll bool
+}
+
+// WithNextPoll returns the lookups of a process that keeps polling.
+func WithNextPoll(lookups OffsetLookups) OffsetLookups {
+	lookups.hasNextPoll = true
+	return lookups
+}
+
+// HasNextPoll reports whether another poll will follow.
+func (l OffsetLookups) HasNextPoll() bool { return l.hasNextPoll }
+
 // Tracker evaluates the consumer groups of consecutive snapshots. It is not safe for concurrent use.
 type Tracker struct {
-	slots
-	logs      logs
+	clock     window.Clock
+	logs      *timeline.Logs
 	lookups   OffsetLookups
 	histories map[string]*history
 	memories  map[string]*GroupMemory
@@ -42,8 +84,8 @@ type Tracker struct {
 // NewTracker returns a Tracker for snapshots with the given poll interval. Snapshots may also arrive more often.
 func NewTracker(interval time.Duration) *Tracker {
 	return &Tracker{
-		interval:      interval,
-		logs:          logs{topics: map[string]*topicLog{}, maxParked: maxSavedMarks / maxMarks},
+		clock:         window.Clock{Interval: interval},
+		logs:          timeline.NewLogs(nil),
 		histories:     map[string]*history{},
 		memories:      map[string]*GroupMemory{},
 		hadPartitions: map[string]int{},
@@ -57,6 +99,42 @@ func (t *Tracker) Lookups() OffsetLookups {
 	return lookups
 }
 
+// Searches returns a search for each log that has unread messages of unknown age, by topic and partition. The snapshot
+// must have its offsets.
+func Searches(lookups OffsetLookups, s *cluster.Snapshot) map[string]map[int32]*Search {
+	metadata, ok := s.Metadata.Get()
+	if !ok {
+		return nil
+	}
+	t := lookups.tracker
+	if t == nil {
+		t = NewTracker(0)
+	}
+	t.logs.Restore(metadata)
+	plan := timeline.Plan{
+		Logs: t.logs, Clock: &t.clock, Metadata: metadata, Read: s.Outcomes[cluster.SourceOffsets], LastRead: t.lastRead,
+		HasTransactions: metadata.Topic(transactionsTopic) != nil,
+	}
+	groups, ok := s.Groups.Get()
+	if !ok || lookups.tracker == nil {
+		return plan.Searches(lookups.Since)
+	}
+	var empty history
+	for g := range cluster.AllGroups(groups) {
+		m := t.memories[g.Name]
+		isRestored := m != nil && m.Known.Before(cmp.Or(t.clock.Started, plan.Read.Finished))
+		reader := timeline.Reader{
+			MayWait:      lookups.hasNextPoll && g.Members > 0,
+			IsRestored:   lookups.hasNextPoll && isRestored,
+			OldestUnread: cmp.Or(t.histories[g.Name], &empty).commits.OldestUnread,
+		}
+		for i := range g.Topics {
+			plan.AddUnread(reader, &g.Topics[i])
+		}
+	}
+	return plan.Searches(lookups.Since)
+}
+
 // Observe evaluates the groups of a new snapshot and sets the related fields of Group and Commit. It must be called
 // before the snapshot is published. The results are the responses to its [Searches].
 func (t *Tracker) Observe(s *cluster.Snapshot, results []TimestampOffset) {
@@ -66,31 +144,30 @@ func (t *Tracker) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 	if !ok {
 		return
 	}
-	t.logs.restore(metadata)
+	t.logs.Restore(metadata)
 	for _, loss := range s.History.Losses {
-		t.logs.forgetLost(loss)
+		t.logs.ForgetLost(loss)
 	}
 	found, ok := s.Groups.Get()
 	if !ok {
-		t.logs.observe(metadata, s.Outcomes[cluster.SourceOffsets], results, t.interval, noSlot)
+		t.logs.Observe(metadata, s.Outcomes[cluster.SourceOffsets], results, t.clock.Interval, timeline.NoSlot)
 		return
 	}
-	t.advanceSlot(s.Finished)
+	t.advance(s.Finished)
 	t.chooseOffsetStorage(found)
-	t.logs.addConsumed(metadata, found)
-	t.logs.observe(metadata, s.Outcomes[cluster.SourceOffsets], results, t.interval, t.slot)
-	p := &poll{
-		Tracker:         t,
-		now:             s.Finished,
-		elapsed:         s.Finished.Sub(t.started),
-		metadata:        metadata,
-		found:           found,
+	t.logs.AddConsumed(metadata, found)
+	t.logs.Observe(metadata, s.Outcomes[cluster.SourceOffsets], results, t.clock.Interval, t.clock.Slot)
+	p := &pipeline{
+		Clock: &t.clock, Logs: t.logs, Metadata: metadata, Groups: found, HadPartitions: t.hadPartitions,
 		hasTransactions: metadata.Topic(transactionsTopic) != nil,
 		isSearchingAges: s.IsSearchingAges,
-		mirrors:         mirrorPrefixes(metadata),
+		mirrors:         usage.MirrorPrefixes(metadata),
+		lastStable:      t.lookups.LastStable,
+		since:           t.lookups.Since,
 	}
 	for g := range cluster.AllGroups(found) {
-		p.newGroup(g).evaluate()
+		h, m := t.group(g)
+		p.evaluate(g, h, m, t.isActive(m.ReplacedBy))
 	}
 	t.previous = s.Finished
 	t.wereUnread = found.Unread
@@ -100,36 +177,83 @@ func (t *Tracker) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 	for i := range metadata.Topics {
 		t.hadPartitions[metadata.Topics[i].Name] = len(metadata.Topics[i].Partitions)
 	}
-	findHandovers(t.memories, s.Finished, metadata)
+	usage.FindHandovers(t.peers, s.Finished, metadata)
 	// Snapshots share the old groups.
 	found.Old = slices.Clone(found.Old)
 	for i := range found.Old {
 		found.Old[i].Topics = cluster.CloneOffsets(found.Old[i].Topics)
-		dropMissingPartitions(found.Old[i].Topics, metadata)
+		commits.DropMissingPartitions(found.Old[i].Topics, metadata)
 	}
 	found.Expired = t.expired(s.Finished, found.OffsetsRetention)
 	t.forget(s.Finished, cluster.MissingGroups(s), found)
-	t.logs.prune(t.memories, t.histories, t.slot, s.Finished)
+	t.pruneLogs()
 }
 
-// advanceSlot starts a new slot, unless the current one started less than an interval ago.
-func (t *Tracker) advanceSlot(now time.Time) {
-	t.started = cmp.Or(t.started, now)
-	elapsed := now.Sub(t.started) - t.times[t.slot]
-	if t.observations > 0 && elapsed < t.interval*3/4 {
+// advance sets the clock, and clears the slot that it reuses.
+func (t *Tracker) advance(now time.Time) {
+	if !t.clock.Advance(now) {
 		return
 	}
-	// The window starts again after a gap.
-	if elapsed > t.maxGap() {
-		t.observations = 0
-	}
-	t.slot = (t.slot + 1) % windowSlots
-	t.observations = min(t.observations+1, windowSlots)
-	t.times[t.slot] = now.Sub(t.started)
-	t.logs.clearSlot(t.slot)
+	t.logs.ClearSlot(t.clock.Slot)
 	for _, h := range t.histories {
-		h.clearSlot(t.slot)
+		h.commits.ClearSlot(t.clock.Slot)
+		h.counts.ClearSlot(t.clock.Slot)
 	}
+}
+
+// group returns the state of a group, after adding it if it is missing.
+func (t *Tracker) group(g *cluster.Group) (*history, *GroupMemory) {
+	if t.histories[g.Name] == nil {
+		t.histories[g.Name] = &history{hasGeneratedName: usage.IsGenerated(g.Name)}
+	}
+	if t.memories[g.Name] == nil {
+		t.memories[g.Name] = t.newMemory(g)
+	}
+	return t.histories[g.Name], t.memories[g.Name]
+}
+
+// newMemory returns the memory of a group at first sight. It is only known to be new if the previous snapshot had all groups.
+func (t *Tracker) newMemory(g *cluster.Group) *GroupMemory {
+	isNew := t.hadAllGroups && t.wereUnread[g.Name] == nil
+	if g.InZooKeeper {
+		isNew = t.hadOldGroups
+	}
+	m := &GroupMemory{Known: t.clock.Now, Established: !isNew}
+	if t.clock.Now.Sub(t.previous) <= commits.HandoverTime {
+		m.ActiveSince = t.clock.Now
+		m.IsBrief = isNew
+	}
+	return m
+}
+
+// isActive reports whether a group has lately had members or new commits. This poll may not have evaluated it yet.
+func (t *Tracker) isActive(name string) bool {
+	m := t.memories[name]
+	return m != nil && m.Seen.Sub(m.LastActive()) <= commits.HandoverTime && t.previous.Sub(m.Seen) <= commits.HandoverTime
+}
+
+func (t *Tracker) peers(yield func(usage.Peer) bool) {
+	for name, m := range t.memories {
+		if !yield(usage.Peer{Name: name, Usage: &m.Usage, Memory: &m.Memory}) {
+			return
+		}
+	}
+}
+
+// pruneLogs drops the log history that no group needs. It keeps that of groups that could not be read in this poll.
+func (t *Tracker) pruneLogs() {
+	t.logs.Release()
+	hasUnreadGroup := false
+	for name, m := range t.memories {
+		if h := t.histories[name]; h != nil && h.commits.KeepUnread(t.logs, t.clock.Slot) {
+			continue
+		}
+		hasUnreadGroup = hasUnreadGroup || !m.IsDeleted
+		if !m.Oldest.IsZero() {
+			t.logs.KeepAll(slices.AppendSeq(slices.Clip(m.Consumed), maps.Keys(m.Logs)))
+		}
+	}
+	t.logs.Prune(t.clock.Now, hasUnreadGroup)
 }
 
 // chooseOffsetStorage keeps the offsets of a group in Kafka apart from those of the same name in ZooKeeper. Those in
@@ -158,7 +282,7 @@ func (t *Tracker) chooseOffsetStorage(groups *cluster.Groups) {
 func (t *Tracker) expired(now time.Time, retention time.Duration) (expired []cluster.ExpiredGroup) {
 	for name, m := range t.memories {
 		if !m.Seen.Equal(now) && m.hasExpired(retention) {
-			expired = append(expired, cluster.ExpiredGroup{Name: name, Active: m.lastActive(), Seen: m.Seen})
+			expired = append(expired, cluster.ExpiredGroup{Name: name, Active: m.LastActive(), Seen: m.Seen})
 		}
 	}
 	return expired
@@ -170,7 +294,7 @@ func (t *Tracker) forget(now time.Time, isMissing func(name string) bool, groups
 	for name, m := range t.memories {
 		missing := now.Sub(m.Seen).Abs()
 		// A coordinator that has just moved may lack a group for a moment.
-		if missing <= t.resolution() {
+		if missing <= t.clock.Resolution() {
 			continue
 		}
 		isDeleted := isMissing(name)
@@ -182,7 +306,7 @@ func (t *Tracker) forget(now time.Time, isMissing func(name string) bool, groups
 		case isDeleted && !m.hasExpired(groups.OffsetsRetention):
 			m.forgetOffsets()
 			// From now on, its offsets in ZooKeeper count.
-			if old := findOldGroup(groups, name); old != nil && len(old.Topics) > 0 {
+			if old := commits.FindOldGroup(groups, name); old != nil && len(old.Topics) > 0 {
 				delete(t.memories, name)
 				delete(t.histories, name)
 			} else {
@@ -192,39 +316,59 @@ func (t *Tracker) forget(now time.Time, isMissing func(name string) bool, groups
 			// A coordinator that cannot be read does not bring the group back.
 			deleted = append(deleted, name)
 		}
-		if isDeleted && missing > max(t.windowLength(), minGroupRetention) {
+		if isDeleted && missing > max(t.clock.WindowLength(), minGroupRetention) {
 			delete(t.histories, name)
 		}
 	}
 	t.limitSaved(deleted)
 }
 
-// slots contains the times of the last observations, one per poll interval, in a ring.
-type slots struct {
-	interval time.Duration
-	// times count from started.
-	times [windowSlots]time.Duration
-	// slot is the index of the current observation, and observations is how many there are without a gap.
-	slot         int
-	observations int
-	// started is the time of the first observation of this process.
-	started time.Time
-}
+// Logs returns the log history that has to survive a restart, by topic.
+func (t *Tracker) Logs() map[string]SavedLog { return t.logs.Save(t.previous, t.clock.Interval) }
 
-func (s *slots) previousSlot() int { return slotBefore(s.slot) }
-
-func slotBefore(slot int) int {
-	if slot == 0 {
-		return windowSlots - 1
+// Memory returns what has to survive a restart, by group. The caller owns the map, but must not change the maps and
+// slices of a group.
+func (t *Tracker) Memory() map[string]GroupMemory {
+	all := make(map[string]GroupMemory, len(t.memories)-len(t.unsaved))
+	for name, m := range t.memories {
+		if t.unsaved[name] {
+			continue
+		}
+		all[name] = *m
 	}
-	return slot - 1
+	return all
 }
 
-// windowLength returns how long it takes to fill a window.
-func (s *slots) windowLength() time.Duration { return windowSlots * s.interval }
+// limitSaved leaves out the groups that were deleted first if there are too many. Each poll copies the saved groups
+// while the previous copy is still in use, so they may only take a part of the memory.
+func (t *Tracker) limitSaved(deleted []string) {
+	t.unsaved = nil
+	const bytesPerGroup = 15_000
+	excess := min(len(t.memories)-int(memory.MaxGroupMemory()/bytesPerGroup), len(deleted))
+	if excess <= 0 {
+		return
+	}
+	slices.SortFunc(deleted, func(a, b string) int { return t.memories[a].Seen.Compare(t.memories[b].Seen) })
+	for _, name := range deleted[:excess] {
+		t.unsaved = lazymap.Put(t.unsaved, name, true)
+	}
+}
 
-// resolution returns the precision of the write times of recent messages.
-func (s *slots) resolution() time.Duration { return 2 * s.interval }
-
-// maxGap returns how far apart two observations may be to count as consecutive.
-func (s *slots) maxGap() time.Duration { return 3 * s.resolution() }
+// Restore restores what Memory and Logs have returned in an earlier process. It must be called before the first Observe.
+func (t *Tracker) Restore(groups map[string]GroupMemory, logs map[string]SavedLog) {
+	t.logs = timeline.NewLogs(logs)
+	for name, m := range groups {
+		t.memories[name] = &m
+		if m.Seen.After(t.previous) {
+			t.previous = m.Seen
+		}
+	}
+	// Until groups can be read, those that the last poll did not find count as deleted, unless they are lagging.
+	var absent []string
+	for name, m := range t.memories {
+		if m.Seen.Before(t.previous) && !m.IsLagging() {
+			absent = append(absent, name)
+		}
+	}
+	t.limitSaved(absent)
+}

@@ -6,6 +6,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/commits"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/usage"
 )
 
 // AddUnavailable adds the known groups that a snapshot lacks although Kafka may still have them, with an unknown status.
@@ -23,7 +25,7 @@ func (t *Tracker) AddUnavailable(s *cluster.Snapshot, cfg *config.Cluster) {
 		}
 		// The state file may be from another configuration.
 		if cfg.Groups.Match(name) && cfg.Shard.Owns(name) {
-			unavailable = append(unavailable, t.unavailableGroup(s, name, cfg.Groups))
+			unavailable = append(unavailable, t.unavailableGroup(name, cfg.Groups))
 		}
 	}
 	if len(unavailable) > 0 {
@@ -32,7 +34,7 @@ func (t *Tracker) AddUnavailable(s *cluster.Snapshot, cfg *config.Cluster) {
 	}
 }
 
-func (t *Tracker) unavailableGroup(s *cluster.Snapshot, name string, cfg config.Groups) cluster.Group {
+func (t *Tracker) unavailableGroup(name string, cfg config.Groups) cluster.Group {
 	unavailable := cluster.Group{
 		Name:           name,
 		IsUnavailable:  true,
@@ -43,12 +45,12 @@ func (t *Tracker) unavailableGroup(s *cluster.Snapshot, name string, cfg config.
 		Verdict:        cluster.GroupVerdict{Status: cluster.StatusUnknown, Reason: "the group could not be read from its coordinator"},
 	}
 	Configure(&unavailable, cfg)
-	found, _ := s.Groups.Get()
-	p := poll{Tracker: t, now: s.Finished, found: found}
-	g := p.newGroup(&unavailable)
-	hadMembers := g.memory.MembersSeen.Equal(g.memory.Seen)
-	unavailable.Abandoned = !hadMembers && g.disuse() != inUse
-	unavailable.Rebalances = g.history.rebalances.count
+	h, m := t.group(&unavailable)
+	g := &commits.Group{Group: &unavailable, Activity: m.Activity, AllMembers: cluster.UnknownMembers}
+	isUsed := m.IsUsed(&usage.Input{Group: g, HasGeneratedName: h.hasGeneratedName, IsSuccessorActive: t.isActive(m.ReplacedBy)})
+	hadMembers := m.MembersSeen.Equal(m.Seen)
+	unavailable.Abandoned = !hadMembers && !isUsed
+	unavailable.Rebalances = h.rebalances.Count
 	return unavailable
 }
 
