@@ -107,12 +107,14 @@ type deleted struct{ start, counted cluster.Offset }
 // History is what this process has counted for a group.
 type History struct {
 	deleted commits.PerTopic[[]deleted]
-	// lost contains by topic how many messages were deleted before the group consumed them.
+	// lost contains by topic how many messages were deleted before the group consumed them. Snapshots share the map, so
+	// each poll replaces it.
 	lost map[string]int
 }
 
 // Count counts the lost messages of the topics that the group is expected to consume.
 func (l *Losses) Count(g *Input, h *History, isUsed bool) {
+	h.lost = maps.Clone(h.lost)
 	if h.lost == nil {
 		h.lost = map[string]int{}
 	}
@@ -130,7 +132,7 @@ func (l *Losses) Count(g *Input, h *History, isUsed bool) {
 	if !g.OffsetsUnknown {
 		maps.DeleteFunc(h.lost, func(topic string, _ int) bool { return !g.HasOffsets(topic) })
 	}
-	g.Lost = maps.Clone(h.lost)
+	g.Lost = h.lost
 }
 
 // deletedWhileUnused forgets what retention has deleted, which is no loss even if the group starts again. But a group
