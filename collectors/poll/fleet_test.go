@@ -28,8 +28,8 @@ const (
 // fleetRates are the messages in a second of the topics that the groups share.
 var fleetRates = []float64{0.2, 1, 5, 20, 100, 500}
 
-// TestFleet plays 200 applications with outages for 90 days. FLEET=GROUPS,DAYS,SEED plays another fleet.
-func TestFleet(t *testing.T) {
+// TestGroupsFleet plays 200 applications with outages for 90 days. FLEET=GROUPS,DAYS,SEED plays another fleet.
+func TestGroupsFleet(t *testing.T) {
 	fleets := []string{"200,90,7", "200,90,8", "200,90,9"}
 	if other := os.Getenv("FLEET"); other != "" {
 		fleets = []string{other}

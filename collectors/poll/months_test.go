@@ -8,11 +8,11 @@ import (
 	"time"
 )
 
-// TestMonths plays long cases.
-func TestMonths(t *testing.T) { playCases(t, "testdata/months/*.yaml") }
+// TestGroupsMonths_Scenes plays long cases.
+func TestGroupsMonths_Scenes(t *testing.T) { playCases(t, "testdata/months/*.yaml") }
 
-// TestMemoryOfManyGroups has 100 groups for weeks. Each day, 5 are deleted, and 5 new ones start.
-func TestMemoryOfManyGroups(t *testing.T) {
+// TestGroupsMonths_MemoryOfManyGroups has 100 groups for weeks. Each day, 5 are deleted, and 5 new ones start.
+func TestGroupsMonths_MemoryOfManyGroups(t *testing.T) {
 	const (
 		groups = 100
 		change = 5

@@ -53,8 +53,8 @@ func elect(t *testing.T, c *testbed.Cluster, client *Client, registration int, r
 	return nil
 }
 
-// TestElectLeadersOfReleases runs elections on real clusters.
-func TestElectLeadersOfReleases(t *testing.T) {
+// TestCollectorsClients_ElectLeaders runs elections on real clusters.
+func TestCollectorsClients_ElectLeaders(t *testing.T) {
 	for _, spec := range []testbed.Spec{
 		{Kafka: "2.4.1", ZooKeepers: 1, Brokers: 2},
 		{Kafka: "4.4.0"},

@@ -14,8 +14,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestGroupLockOfReleases shares a lock between processes on real clusters.
-func TestGroupLockOfReleases(t *testing.T) {
+// TestCollectorsClients_GroupLock shares a lock between processes on real clusters.
+func TestCollectorsClients_GroupLock(t *testing.T) {
 	for _, spec := range []testbed.Spec{
 		{Kafka: "2.4.1", ZooKeepers: 1, Brokers: 1},
 		{Kafka: "4.4.0", Brokers: 1},

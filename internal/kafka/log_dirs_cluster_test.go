@@ -14,9 +14,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestLogDirsOfReleases compares the sizes that a broker with two disks reports with its files, while retention
+// TestCollectorsClients_LogDirs compares the sizes that a broker with two disks reports with its files, while retention
 // deletes segments.
-func TestLogDirsOfReleases(t *testing.T) {
+func TestCollectorsClients_LogDirs(t *testing.T) {
 	for _, release := range testbed.Chosen("1.1.1", "3.9.2", "4.4.0") {
 		t.Run(release, func(t *testing.T) {
 			c := testbed.StartT(t, testbed.Spec{Kafka: release, Brokers: 1, LogDirs: 2, OneJVM: release < "4", Properties: map[string]string{

@@ -73,7 +73,7 @@ func (s *gssSession) step(clientMessage []byte) ([]byte, bool, error) {
 }
 
 // Uses a real MIT Kerberos KDC and a fake broker.
-func TestKerberosWithRealKDC(t *testing.T) {
+func TestCollectorsClients_KerberosWithRealKDC(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	kdc, err := testbed.StartKDC(ctx, filepath.Join(t.TempDir(), "kdc"))

@@ -11,9 +11,9 @@ import (
 
 const modelClusters = 400
 
-// TestMutants checks that the oracle notices when a rule is missing or too weak. Otherwise TestModel
-// would prove nothing about it.
-func TestMutants(t *testing.T) {
+// TestRebalanceModel_Mutants checks that the oracle notices when a rule is missing or too weak. Otherwise
+// TestRebalanceModel_Invariants would prove nothing about it.
+func TestRebalanceModel_Mutants(t *testing.T) {
 	without := func(reason Reason) func(m *model) {
 		return func(m *model) {
 			drop := func(r rule) bool { return r.reason == reason }

@@ -7,10 +7,10 @@ import (
 	"testing"
 )
 
-// TestModel simulates clusters with random faults, and compares every election with an oracle that
+// TestRebalanceModel_Invariants simulates clusters with random faults, and compares every election with an oracle that
 // knows the truth. Then all faults end but two: one broker is in a crash loop and one stays down. All
 // other leaders must return in bounded time.
-func TestModel(t *testing.T) {
+func TestRebalanceModel_Invariants(t *testing.T) {
 	elections := 0
 	losses := 0
 	for seed := range uint64(modelClusters) {

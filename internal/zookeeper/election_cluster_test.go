@@ -68,9 +68,9 @@ func awaitISR(t *testing.T, s *Session) {
 	})
 }
 
-// TestElectionsOfReleases runs elections on real controllers, also with ACLs and with a topic
+// TestCollectorsClients_Elections runs elections on real controllers, also with ACLs and with a topic
 // that is deleted right before the election is written.
-func TestElectionsOfReleases(t *testing.T) {
+func TestCollectorsClients_Elections(t *testing.T) {
 	for _, kafka := range []string{"0.9.0.1", "1.1.1"} {
 		t.Run(kafka, func(t *testing.T) { electionsOf(t, kafka) })
 	}
@@ -112,7 +112,7 @@ func electionsOf(t *testing.T, kafka string) {
 	awaitLeaders(t, s, 0, 1, 0)
 }
 
-func TestLocksOfReleases(t *testing.T) {
+func TestCollectorsClients_Locks(t *testing.T) {
 	for _, release := range []string{"3.4.6", "3.9.5", "3.10.0"} {
 		t.Run(release, func(t *testing.T) {
 			c := testbed.StartT(t, testbed.Spec{ZooKeeper: release, ZooKeeperOnly: true, ZooKeepers: 1})

@@ -19,9 +19,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestObserverAndReadOnlyServer checks the modes of real servers, and that a read-only server
+// TestCollectorsClients_ObserverAndReadOnlyServer checks the modes of real servers, and that a read-only server
 // is refused.
-func TestObserverAndReadOnlyServer(t *testing.T) {
+func TestCollectorsClients_ObserverAndReadOnlyServer(t *testing.T) {
 	for release, members := range map[string]int{"3.4.6": 0, "3.9.5": 3, "3.10.0": 3} {
 		t.Run(release, func(t *testing.T) {
 			c := testbed.StartT(t, testbed.Spec{
@@ -65,8 +65,8 @@ func TestObserverAndReadOnlyServer(t *testing.T) {
 	}
 }
 
-// TestAdminServerOfReleases compares real AdminServers with mntr.
-func TestAdminServerOfReleases(t *testing.T) {
+// TestCollectorsClients_AdminServer compares real AdminServers with mntr.
+func TestCollectorsClients_AdminServer(t *testing.T) {
 	for _, release := range []string{"3.5.10", "3.9.5", "3.10.0"} {
 		t.Run(release, func(t *testing.T) {
 			c := testbed.StartT(t, testbed.Spec{ZooKeeper: release, ZooKeeperOnly: true, ZooKeepers: 1, AdminServer: true})
@@ -87,8 +87,8 @@ func TestAdminServerOfReleases(t *testing.T) {
 	}
 }
 
-// TestTLSAndDigestOfReleases connects to the secure port of real servers.
-func TestTLSAndDigestOfReleases(t *testing.T) {
+// TestCollectorsClients_TLSAndDigest connects to the secure port of real servers.
+func TestCollectorsClients_TLSAndDigest(t *testing.T) {
 	for _, release := range []string{"3.5.10", "3.9.5", "3.10.0"} {
 		t.Run(release, func(t *testing.T) {
 			secure, pool, c := startSecure(t, release)
@@ -172,8 +172,8 @@ func startSecure(t *testing.T, release string) (secure string, pool *x509.CertPo
 	})
 }
 
-// TestSASLOfReleases covers both mechanisms.
-func TestSASLOfReleases(t *testing.T) {
+// TestCollectorsClients_SASL covers both mechanisms.
+func TestCollectorsClients_SASL(t *testing.T) {
 	for _, release := range []string{"3.4.14", "3.6.4", "3.8.6", "3.10.0"} {
 		for _, mechanism := range []config.Mechanism{config.DigestMD5, config.GSSAPI} {
 			t.Run(release+"/"+string(mechanism), func(t *testing.T) { testSASL(t, release, mechanism) })

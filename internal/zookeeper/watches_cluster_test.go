@@ -13,9 +13,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestWatchesOfReleases checks watches on real servers. Ten thousand changes result in one
+// TestCollectorsClients_Watches checks watches on real servers. Ten thousand changes result in one
 // event.
-func TestWatchesOfReleases(t *testing.T) {
+func TestCollectorsClients_Watches(t *testing.T) {
 	for _, release := range []string{"3.4.6", "3.9.5", "3.10.0"} {
 		t.Run(release, func(t *testing.T) {
 			c := testbed.StartT(t, testbed.Spec{ZooKeeper: release, ZooKeeperOnly: true, ZooKeepers: 1})

@@ -16,10 +16,10 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestAlertScenarios injects faults and checks that both evaluators send exactly the expected
+// TestAlertsScenarios injects faults and checks that both evaluators send exactly the expected
 // alerts. The rules run thirty times faster than normal, so no other test may run at the same
 // time.
-func TestAlertScenarios(t *testing.T) {
+func TestAlertsScenarios(t *testing.T) {
 	ctx := t.Context()
 	a := newAlertTest(t, testbed.Spec{
 		SessionTimeout:   testbed.ShortSession,

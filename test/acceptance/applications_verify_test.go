@@ -58,9 +58,9 @@ type applications struct {
 	identityMirror *testbed.Consumer
 }
 
-// TestApplications runs Spring Kafka, Flink, Kafka Connect and MirrorMaker 2. It checks that nothing is reported while
-// they work, breaks them all at once, checks the alerts, and follows the advice.
-func TestApplications(t *testing.T) {
+// TestGroupsApplications_Frameworks runs Spring Kafka, Flink, Kafka Connect and MirrorMaker 2. It checks that nothing
+// is reported while they work, breaks them all at once, checks the alerts, and follows the advice.
+func TestGroupsApplications_Frameworks(t *testing.T) {
 	a := startApplications(t)
 	a.checkHealthy()
 	a.breakAll()
@@ -98,8 +98,9 @@ func TestApplications(t *testing.T) {
 	a.skipPoison()
 }
 
-// TestBurst lets one Java consumer work through a burst in several partitions, which it reads one after the other.
-func TestBurst(t *testing.T) {
+// TestGroupsApplications_Burst lets one Java consumer work through a burst in several partitions, which it reads one
+// after the other.
+func TestGroupsApplications_Burst(t *testing.T) {
 	const partitions = 6
 	ctx := t.Context()
 	kafka := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 1})

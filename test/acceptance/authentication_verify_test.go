@@ -14,8 +14,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestKerberosAuthentication authenticates with a keytab and with a password.
-func TestKerberosAuthentication(t *testing.T) {
+// TestCollectorsLogins_KerberosAuthentication authenticates with a keytab and with a password.
+func TestCollectorsLogins_KerberosAuthentication(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{
@@ -67,9 +67,9 @@ func TestKerberosAuthentication(t *testing.T) {
 	}
 }
 
-// TestListenersFromZooKeeper reads broker addresses from ZooKeeper over TLS. Every broker
+// TestCollectorsLogins_ListenersFromZooKeeper reads broker addresses from ZooKeeper over TLS. Every broker
 // registers several listeners.
-func TestListenersFromZooKeeper(t *testing.T) {
+func TestCollectorsLogins_ListenersFromZooKeeper(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{
@@ -152,8 +152,8 @@ func TestListenersFromZooKeeper(t *testing.T) {
 	p.waitForClusterMetrics("refused", "the login with the new password", 3*time.Minute, `kafka_broker_status{broker="0",status="alive"} 1`)
 }
 
-// TestZooKeeperSASL reads and elects leaders where only Kafka's user may change znodes.
-func TestZooKeeperSASL(t *testing.T) {
+// TestCollectorsLogins_ZooKeeperSASL reads and elects leaders where only Kafka's user may change znodes.
+func TestCollectorsLogins_ZooKeeperSASL(t *testing.T) {
 	t.Parallel()
 	for _, kafka := range testbed.Chosen("1.1.1", "2.8.2") {
 		for _, mechanism := range []string{"DIGEST-MD5", "GSSAPI"} {

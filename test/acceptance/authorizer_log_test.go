@@ -14,9 +14,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestAuthorizerLog counts what a broker logs about evenkeel in its first ten minutes: nothing with the documented ACLs,
-// and little without DESCRIBE on the cluster.
-func TestAuthorizerLog(t *testing.T) {
+// TestSelfDenials_AuthorizerLog counts what a broker logs about evenkeel in its first ten minutes: nothing with the
+// documented ACLs, and little without DESCRIBE on the cluster.
+func TestSelfDenials_AuthorizerLog(t *testing.T) {
 	onReleases(t, testAuthorizerLog, "4.4.0", "2.8.2")
 }
 
@@ -75,8 +75,8 @@ func testAuthorizerLog(t *testing.T, kafka string) {
 	tenant.waitForClusterMetrics("tenant", "the granted permission", 6*time.Minute, "kafka_active_controllers 1")
 }
 
-// TestLogEndsNeedNoFurtherACL checks that the documented ACLs are enough to find stalls and lost messages.
-func TestLogEndsNeedNoFurtherACL(t *testing.T) {
+// TestSelfDenials_LogEndsNeedNoFurtherACL checks that the documented ACLs are enough to find stalls and lost messages.
+func TestSelfDenials_LogEndsNeedNoFurtherACL(t *testing.T) {
 	onReleases(t, testLogEndsNeedNoFurtherACL, "4.4.0", "2.4.1")
 }
 

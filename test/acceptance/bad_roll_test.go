@@ -16,8 +16,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestBadRoll runs the documented rolling restart. The first broker returns with a listener that the others cannot reach.
-func TestBadRoll(t *testing.T) {
+// TestCollectorsNetwork_BadRoll runs the documented rolling restart. The first broker returns with a listener that the
+// others cannot reach.
+func TestCollectorsNetwork_BadRoll(t *testing.T) {
 	testbed.Isolate(t, func(t *testing.T) {
 		ctx := t.Context()
 		c := testbed.StartT(t, withShortTrials(testbed.Spec{
@@ -62,9 +63,9 @@ func TestBadRoll(t *testing.T) {
 	})
 }
 
-// TestRollWithHiddenLimit runs the documented rolling restart with the documented ACLs, which hide that
+// TestCollectorsNetwork_RollWithHiddenLimit runs the documented rolling restart with the documented ACLs, which hide that
 // replica.lag.time.max.ms is twice its default. In the second roll, the followers cannot reach the first broker.
-func TestRollWithHiddenLimit(t *testing.T) {
+func TestCollectorsNetwork_RollWithHiddenLimit(t *testing.T) {
 	testbed.Isolate(t, func(t *testing.T) {
 		ctx := t.Context()
 		c := testbed.StartT(t, testbed.Spec{

@@ -17,7 +17,8 @@ import (
 
 var assignment = [][]int32{{0, 1}, {1, 0}}
 
-// TestBrokerRestart covers the oldest release. See TestBrokerRestartOnReleases and TestBrokerRestartKRaft for others.
+// TestBrokerRestart covers the oldest release. See TestCollectorsReleases_BrokerRestart and TestBrokerRestartKRaft for
+// others.
 func TestBrokerRestart(t *testing.T) {
 	t.Parallel()
 	testBrokerRestart(t, "0.9.0.1")

@@ -15,9 +15,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestPollingDoesNotAffectClients polls a 0.9.0.1 cluster every second for a minute while other
+// TestCollectorsPolling_DoesNotAffectClients polls a 0.9.0.1 cluster every second for a minute while other
 // clients use it. Their requests must succeed, and no topic may be created.
-func TestPollingDoesNotAffectClients(t *testing.T) {
+func TestCollectorsPolling_DoesNotAffectClients(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{OneJVM: true, Properties: map[string]string{"delete.topic.enable": "true"}})

@@ -13,8 +13,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestCommandConfig uses the same files with one of Kafka's tools and with evenkeel.
-func TestCommandConfig(t *testing.T) {
+// TestCollectorsLogins_CommandConfig uses the same files with one of Kafka's tools and with evenkeel.
+func TestCollectorsLogins_CommandConfig(t *testing.T) {
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{
 		Kafka: "4.4.0", Brokers: 1,

@@ -13,25 +13,25 @@ import (
 
 // The oldest and the newest release are covered by the tests without the build tag verify.
 
-func TestConsumerGroupsAllReleases(t *testing.T) {
+func TestGroupsConsumers_AllReleases(t *testing.T) {
 	t.Parallel()
 	onReleases(t, testConsumerGroups, "2.8.2", "3.9.2")
 }
 
-func TestTransactionsAllReleases(t *testing.T) {
+func TestGroupsConsumers_TransactionsAllReleases(t *testing.T) {
 	t.Parallel()
 	onReleases(t, transactions, "2.8.2", "3.9.2")
 }
 
-func TestConsumerGroupsDuringOutageAllReleases(t *testing.T) {
+func TestGroupsConsumers_DuringOutageAllReleases(t *testing.T) {
 	t.Parallel()
 	onReleases(t, testConsumerGroupsDuringOutage, "0.9.0.1", "2.8.2", "3.9.2")
 }
 
-// TestConsumerGroupsDuringOutage kills a broker that is the coordinator of some groups and the
+// TestGroupsConsumers_DuringOutage kills a broker that is the coordinator of some groups and the
 // leader of some partitions. Nothing is written or committed meanwhile, so the metrics that remain
 // must not change.
-func TestConsumerGroupsDuringOutage(t *testing.T) {
+func TestGroupsConsumers_DuringOutage(t *testing.T) {
 	t.Parallel()
 	testConsumerGroupsDuringOutage(t, "4.4.0")
 }
@@ -123,9 +123,9 @@ func testConsumerGroupsDuringOutage(t *testing.T, release string) {
 	t.Logf("%d samples in %v; %d times a series was unknown", len(during), during[len(during)-1].at.Sub(during[0].at), absent)
 }
 
-// TestTransactions checks the lag of consumers that wait for an open transaction, hanging
+// TestGroupsConsumers_Transactions checks the lag of consumers that wait for an open transaction, hanging
 // transactions, and transaction markers.
-func TestTransactions(t *testing.T) {
+func TestGroupsConsumers_Transactions(t *testing.T) {
 	t.Parallel()
 	transactions(t, "4.4.0")
 }

@@ -23,9 +23,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestDashboards runs every query of the dashboards in a Prometheus server, with one value and
+// TestExporterPage_Dashboards runs every query of the dashboards in a Prometheus server, with one value and
 // with all values of each variable, by default and with per-partition series.
-func TestDashboards(t *testing.T) {
+func TestExporterPage_Dashboards(t *testing.T) {
 	t.Parallel()
 	c := startBusyCluster(t, map[string]string{"broker.rack": "r1"}, [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}})
 	for _, perPartition := range []bool{true, false} {
@@ -63,7 +63,7 @@ web: {external_url: "http://127.0.0.1:9308"}
 	}
 	queries["topics are healthy"] = "max(" + queries["evenkeel-topics.json/Topics/A/all"] + ") == 0"
 	maps.Copy(queries, recorded)
-	maps.DeleteFunc(queries, func(_, expr string) bool { return usesKRaft(expr) && !strings.Contains(expr, "or ") }) // see TestRestartCheck
+	maps.DeleteFunc(queries, func(_, expr string) bool { return usesKRaft(expr) && !strings.Contains(expr, "or ") }) // see TestBrokersRestarts_Check
 	if perPartition {
 		maps.Copy(queries, compatQueries(t, strings.TrimPrefix(p.url, "http://")))
 	} else {

@@ -12,8 +12,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestDeployments lets three teams deploy their consumers at once. With an objective of 15 minutes, none of them is lagging.
-func TestDeployments(t *testing.T) {
+// TestExporterOwners_Deployments lets three teams deploy their consumers at once. With an objective of 15 minutes, none
+// of them is lagging.
+func TestExporterOwners_Deployments(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 1})

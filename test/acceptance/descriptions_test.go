@@ -23,9 +23,9 @@ receivers:
 `)
 }
 
-// TestDescriptions checks what people get from a template with only summary and description. It includes the recipe
-// for a threshold in messages.
-func TestDescriptions(t *testing.T) {
+// TestAlertsNotifications_Descriptions checks what people get from a template with only summary and description. It
+// includes the recipe for a threshold in messages.
+func TestAlertsNotifications_Descriptions(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{

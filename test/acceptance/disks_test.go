@@ -15,9 +15,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestDiskFills fills the disk of a broker at a constant pace. The time when it will be full must be known, the alert
-// must fire, and only then may the broker fail.
-func TestDiskFills(t *testing.T) {
+// TestBrokersDisks_TopicFillsDisk fills the disk of a broker at a constant pace. The time when it will be full must be
+// known, the alert must fire, and only then may the broker fail.
+func TestBrokersDisks_TopicFillsDisk(t *testing.T) {
 	t.Parallel()
 	const (
 		capacity = 200 << 20
@@ -86,9 +86,9 @@ alerts: {evaluate: true, overrides: {KafkaDiskFilling: {for: 1m}}}
 	}
 }
 
-// TestOtherFileFillsDisk fills one of two disks within twelve minutes. The alert must fire before the log
+// TestBrokersDisks_OtherFileFillsDisk fills one of two disks within twelve minutes. The alert must fire before the log
 // directory fails, and the failure must be named although the broker has no replica elsewhere.
-func TestOtherFileFillsDisk(t *testing.T) {
+func TestBrokersDisks_OtherFileFillsDisk(t *testing.T) {
 	t.Parallel()
 	const (
 		capacity = 200 << 20

@@ -12,9 +12,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestOnlyKafkaExportersFlag monitors a cluster with ZooKeeper through the address of a broker, with default settings.
-// A second instance does not search for ZooKeeper, so only its restart check can notice the outage.
-func TestOnlyKafkaExportersFlag(t *testing.T) {
+// TestCollectorsPolling_OnlyKafkaExportersFlag monitors a cluster with ZooKeeper through the address of a broker, with
+// default settings. A second instance does not search for ZooKeeper, so only its restart check can notice the outage.
+func TestCollectorsPolling_OnlyKafkaExportersFlag(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
 		ctx := t.Context()
@@ -65,8 +65,8 @@ func TestOnlyKafkaExportersFlag(t *testing.T) {
 	}, "2.8.2", "3.9.2")
 }
 
-// TestOnlyKafkaExportersACLs monitors a cluster as a user who may only describe topics and groups.
-func TestOnlyKafkaExportersACLs(t *testing.T) {
+// TestCollectorsPolling_OnlyKafkaExportersACLs monitors a cluster as a user who may only describe topics and groups.
+func TestCollectorsPolling_OnlyKafkaExportersACLs(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
 		ctx := t.Context()

@@ -13,9 +13,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestEligibleLeaders stops the replicas of a partition one after the other. Evenkeel must know
+// TestLeadersUnclean_EligibleLeaders stops the replicas of a partition one after the other. Evenkeel must know
 // which of them can lead it (KIP-966), and detect the election of another one.
-func TestEligibleLeaders(t *testing.T) {
+func TestLeadersUnclean_EligibleLeaders(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{

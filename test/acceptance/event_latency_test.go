@@ -46,7 +46,7 @@ func (p *program) waitUntilIdle() {
 	})
 }
 
-func TestEventLatency(t *testing.T) {
+func TestCollectorsTiming_EventLatency(t *testing.T) {
 	t.Parallel()
 	c := testbed.StartT(t, testbed.Spec{SessionTimeout: testbed.ShortSession})
 	ctx := t.Context()
@@ -101,9 +101,9 @@ func TestEventLatency(t *testing.T) {
 		`evenkeel_polls_total{trigger="zookeeper_watch"} >0`, `evenkeel_polls_total{trigger="followup"} >0`)
 }
 
-// TestEventLatencyKRaft covers KRaft, where events are detected only by closed connections. The
+// TestCollectorsTiming_EventLatencyKRaft covers KRaft, where events are detected only by closed connections. The
 // controller stays, because the registered brokers are unknown for a while after its loss.
-func TestEventLatencyKRaft(t *testing.T) {
+func TestCollectorsTiming_EventLatencyKRaft(t *testing.T) {
 	t.Parallel()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 3, Controllers: 1})
 	must(t, c.CreateTopic(t.Context(), "test", [][]int32{{2, 1, 0}}))

@@ -10,11 +10,11 @@ import (
 	"time"
 )
 
-// faultInterval is evenkeel's poll interval and timeout in TestFaults.
-var faultInterval = flag.Duration("faults.interval", 2*time.Second, "poll interval and timeout of evenkeel in TestFaults")
+// faultInterval is evenkeel's poll interval and timeout in TestCollectorsFaults.
+var faultInterval = flag.Duration("faults.interval", 2*time.Second, "poll interval and timeout of evenkeel in TestCollectorsFaults")
 
 // everyRelease runs each fault on all of its releases. Otherwise, each fault runs on one of them.
-var everyRelease = flag.Bool("faults.every-release", false, "test each fault of TestFaults on every release")
+var everyRelease = flag.Bool("faults.every-release", false, "test each fault of TestCollectorsFaults on every release")
 
 // fault is a failure of the cluster, the network, or evenkeel's environment, with the expected
 // metrics.

@@ -130,11 +130,11 @@ func faultyConfig(t *testing.T, c *testbed.Cluster, name, poll string) string {
 	return clusters + alerts
 }
 
-var faultyFor = flag.Duration("peers.duration", 30*time.Second, "how long TestFaultyPeers lasts")
+var faultyFor = flag.Duration("peers.duration", 30*time.Second, "how long TestCollectorsPeers_FaultyPeers lasts")
 
-// TestFaultyPeers watches a healthy cluster beside many that are faulty, while the disk of the
+// TestCollectorsPeers_FaultyPeers watches a healthy cluster beside many that are faulty, while the disk of the
 // state file hangs and nobody reads the log. The values of the healthy one stay right.
-func TestFaultyPeers(t *testing.T) {
+func TestCollectorsPeers_FaultyPeers(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{OneJVM: true})

@@ -11,9 +11,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestExpectedLoss has a group that reads half as fast as messages are written. When retention
+// TestGroupsTiming_ExpectedLoss has a group that reads half as fast as messages are written. When retention
 // deletes messages that it has not read, this must have been predicted, and the alert must fire.
-func TestExpectedLoss(t *testing.T) {
+func TestGroupsTiming_ExpectedLoss(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 1, Properties: map[string]string{

@@ -54,8 +54,8 @@ func awaitSameView(found, configured *program, what string, want ...string) {
 	})
 }
 
-// TestFoundZooKeeperStory compares an instance that only knows a broker with one that has zookeeper.servers.
-func TestFoundZooKeeperStory(t *testing.T) {
+// TestQuorumFound_Story compares an instance that only knows a broker with one that has zookeeper.servers.
+func TestQuorumFound_Story(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
 		ctx := t.Context()
@@ -123,9 +123,9 @@ func shrinkBriefly(t *testing.T, c *testbed.Cluster) {
 	awaitISR("[0,1]")
 }
 
-// TestFoundZooKeeperOtherServers has a zookeeper.connect with a server that is gone, and one that later belongs to another
+// TestQuorumFound_OtherServers has a zookeeper.connect with a server that is gone, and one that later belongs to another
 // cluster. Then the znodes need a login. None of that may page.
-func TestFoundZooKeeperOtherServers(t *testing.T) {
+func TestQuorumFound_OtherServers(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	other := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", Brokers: 1, ZooKeepers: 1})
@@ -168,8 +168,8 @@ func TestFoundZooKeeperOtherServers(t *testing.T) {
 	wantHealthy("ZooKeeper is not monitored")
 }
 
-// TestFoundZooKeeperIsEmptied restarts the ensemble without its data under a running broker.
-func TestFoundZooKeeperIsEmptied(t *testing.T) {
+// TestQuorumFound_IsEmptied restarts the ensemble without its data under a running broker.
+func TestQuorumFound_IsEmptied(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", ZooKeepers: 1, Brokers: 1})

@@ -13,9 +13,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestAlertsOutlastGaps kills one evenkeel for 20 minutes, and takes the state of another, while a broker is down and a
+// TestAlertsGaps kills one evenkeel for 20 minutes, and takes the state of another, while a broker is down and a
 // group has stopped. Only a repair may resolve an alert. All delays are the default ones.
-func TestAlertsOutlastGaps(t *testing.T) {
+func TestAlertsGaps(t *testing.T) {
 	t.Parallel()
 	const down = "KafkaBrokerDown"
 	const lagging = "KafkaConsumerGroupLagging"

@@ -10,9 +10,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestGroupTypes compares the metrics of share groups, Kafka Streams and Kafka Connect with the
+// TestGroupsConsumers_GroupTypes compares the metrics of share groups, Kafka Streams and Kafka Connect with the
 // output of Kafka's own tools.
-func TestGroupTypes(t *testing.T) {
+func TestGroupsConsumers_GroupTypes(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	k := &groupTest{t: t, release: "4.4.0"}

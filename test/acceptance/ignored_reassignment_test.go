@@ -14,8 +14,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestIgnoredReassignment adds a move to the znode while another one is waiting for a broker, and follows the advice.
-func TestIgnoredReassignment(t *testing.T) {
+// TestAlertsAdvice_IgnoredReassignment adds a move to the znode while another one is waiting for a broker, and follows
+// the advice.
+func TestAlertsAdvice_IgnoredReassignment(t *testing.T) {
 	t.Parallel()
 	const (
 		znode  = "/admin/reassign_partitions"

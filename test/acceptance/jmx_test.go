@@ -18,8 +18,9 @@ type partitionCounts struct {
 	UnderReplicated, UnderMinISR, Offline, Controllers, NotPreferred float64
 }
 
-// TestMBeans compares evenkeel's metrics with the MBeans that they replace. The differences are those in from-jmx.md.
-func TestMBeans(t *testing.T) {
+// TestCollectorsSidecars_MBeans compares evenkeel's metrics with the MBeans that they replace. The differences are
+// those in from-jmx.md.
+func TestCollectorsSidecars_MBeans(t *testing.T) {
 	t.Parallel()
 	onReleases(t, testMBeans, "3.9.2", "4.4.0")
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestBootstrapServersOnly covers 0.9.0.1, which handles unsupported requests worst.
-func TestBootstrapServersOnly(t *testing.T) {
+// TestCollectorsPolling_BootstrapServersOnly covers 0.9.0.1, which handles unsupported requests worst.
+func TestCollectorsPolling_BootstrapServersOnly(t *testing.T) {
 	t.Parallel()
 	testBootstrapServersOnly(t, "0.9.0.1")
 }

@@ -9,10 +9,10 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestKRaftControllerOutage covers a KRaft cluster with separate controllers: a reassignment that
+// TestQuorumFailures_KRaftControllerOutage covers a KRaft cluster with separate controllers: a reassignment that
 // does not complete, a group of the new protocol, and an outage of all controllers while the
 // brokers keep running.
-func TestKRaftControllerOutage(t *testing.T) {
+func TestQuorumFailures_KRaftControllerOutage(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Controllers: 3, Brokers: 2, SessionTimeout: testbed.ShortSession})

@@ -43,8 +43,8 @@ func (m *pagedCluster) awaitNotified(texts ...string) {
 	m.repeatUntilNotified(150*time.Second, func() { time.Sleep(time.Second) }, append(texts, "/alertmanager")...)
 }
 
-// TestLostCombinedNodes first cuts evenkeel off from two of three combined nodes, and then kills them.
-func TestLostCombinedNodes(t *testing.T) {
+// TestQuorumDisasters_LostCombinedNodes first cuts evenkeel off from two of three combined nodes, and then kills them.
+func TestQuorumDisasters_LostCombinedNodes(t *testing.T) {
 	t.Parallel()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 3, Proxies: true})
 	must(t, c.CreateTopic(t.Context(), "test", [][]int32{{0, 1, 2}}))
@@ -94,9 +94,9 @@ func TestLostCombinedNodes(t *testing.T) {
 	m.waitForMetrics("the quorum is back", 2*time.Minute, "kafka_active_controllers 1", "kafka_brokers 3")
 }
 
-// TestEmptiedControllers formats all controllers with the same cluster ID while the brokers keep running, and then
-// restores them as the runbook says.
-func TestEmptiedControllers(t *testing.T) {
+// TestQuorumDisasters_EmptiedControllers formats all controllers with the same cluster ID while the brokers keep
+// running, and then restores them as the runbook says.
+func TestQuorumDisasters_EmptiedControllers(t *testing.T) {
 	t.Parallel()
 	for name, spec := range map[string]testbed.Spec{
 		"static":  {Kafka: "3.9.2", KRaft: true, Brokers: 2, Controllers: 1},

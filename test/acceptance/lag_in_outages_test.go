@@ -10,8 +10,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestLagWithoutZooKeeper writes and commits while ZooKeeper hangs, and then stops committing.
-func TestLagWithoutZooKeeper(t *testing.T) {
+// TestGroupsConsumers_LagWithoutZooKeeper writes and commits while ZooKeeper hangs, and then stops committing.
+func TestGroupsConsumers_LagWithoutZooKeeper(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, release string) {
 		ctx := t.Context()
@@ -38,7 +38,7 @@ func TestLagWithoutZooKeeper(t *testing.T) {
 	}, "0.9.0.1", "3.9.2")
 }
 
-func TestGroupWithOfflineOffsets(t *testing.T) {
+func TestGroupsConsumers_GroupWithOfflineOffsets(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, release string) {
 		ctx := t.Context()

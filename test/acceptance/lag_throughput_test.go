@@ -16,9 +16,9 @@ const loadPolls = 300
 // loadPollInterval is evenkeel's poll interval under load.
 const loadPollInterval = 100 * time.Millisecond
 
-// TestLagUnderLoad compares the lag metrics with the producer's records, while the producer writes
+// TestGroupsTiming_LagUnderLoad compares the lag metrics with the producer's records, while the producer writes
 // at its maximum rate and consumers commit.
-func TestLagUnderLoad(t *testing.T) {
+func TestGroupsTiming_LagUnderLoad(t *testing.T) {
 	for _, release := range []string{"0.9.0.1", "3.9.2", "4.4.0"} {
 		t.Run(release, func(t *testing.T) { testLagUnderLoad(t, release) })
 	}

@@ -19,9 +19,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestBackupOfLastCopy lets a leader return without its tail while its follower is down. It follows the advice to its
-// end, and finds the lost messages in the backup and nowhere else.
-func TestBackupOfLastCopy(t *testing.T) {
+// TestAlertsAdvice_BackupOfLastCopy lets a leader return without its tail while its follower is down. It follows the
+// advice to its end, and finds the lost messages in the backup and nowhere else.
+func TestAlertsAdvice_BackupOfLastCopy(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 2, Controllers: 1})

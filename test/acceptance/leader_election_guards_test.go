@@ -18,9 +18,9 @@ import (
 // guardSettle is several polls long, so that an election that does not wait for it comes clearly too early.
 const guardSettle = 8 * time.Second
 
-// TestElectionWithRefusedConnections lets the preferred leader refuse new connections right before its election. It
+// TestRebalanceElections_RefusedConnections lets the preferred leader refuse new connections right before its election. It
 // still answers on those that evenkeel has open.
-func TestElectionWithRefusedConnections(t *testing.T) {
+func TestRebalanceElections_RefusedConnections(t *testing.T) {
 	t.Parallel()
 	for _, spec := range []testbed.Spec{{Kafka: "0.9.0.1", ZooKeepers: 1}, {Kafka: "4.4.0", Controllers: 1}} {
 		t.Run(spec.Kafka, func(t *testing.T) {

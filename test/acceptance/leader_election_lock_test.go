@@ -12,8 +12,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestElectionsWithoutGroup kills broker 2, which the partition of evenkeel's group needs.
-func TestElectionsWithoutGroup(t *testing.T) {
+// TestRebalanceElections_WithoutGroup kills broker 2, which the partition of evenkeel's group needs.
+func TestRebalanceElections_WithoutGroup(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		replicas []int32

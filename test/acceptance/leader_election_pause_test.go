@@ -46,9 +46,9 @@ func expectNoMoreElections(t *testing.T, p *program) {
 	}
 }
 
-// TestSuspendedInstance suspends an instance during a run. Another one takes over, and somebody pauses
+// TestRebalanceElections_SuspendedInstance suspends an instance during a run. Another one takes over, and somebody pauses
 // elections. The first one must not elect when it continues. Kafka 1.1 elects through ZooKeeper, and 3.9 by request.
-func TestSuspendedInstance(t *testing.T) {
+func TestRebalanceElections_SuspendedInstance(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
 		c := startElectionCluster(t, testbed.Spec{Kafka: kafka, OneJVM: true})
@@ -67,8 +67,8 @@ func TestSuspendedInstance(t *testing.T) {
 	}, "1.1.1", "3.9.2")
 }
 
-// TestReplacedPod plays a rolling update of a pod with an emptyDir, on a cluster without ZooKeeper.
-func TestReplacedPod(t *testing.T) {
+// TestRebalanceElections_ReplacedPod plays a rolling update of a pod with an emptyDir, on a cluster without ZooKeeper.
+func TestRebalanceElections_ReplacedPod(t *testing.T) {
 	t.Parallel()
 	c := startElectionCluster(t, testbed.Spec{Kafka: "4.4.0"})
 	file := "--config.file=" + rebalanceConfig(t, c, "mode: auto, settle: 100ms")

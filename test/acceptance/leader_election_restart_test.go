@@ -13,8 +13,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestKilledEvenkeel kills evenkeel, and checks what the next one knows.
-func TestKilledEvenkeel(t *testing.T) {
+// TestRebalanceElections_KilledEvenkeel kills evenkeel, and checks what the next one knows.
+func TestRebalanceElections_KilledEvenkeel(t *testing.T) {
 	t.Parallel()
 	c := startElectionCluster(t, testbed.Spec{Kafka: "4.4.0"})
 	t.Run("during a run", func(t *testing.T) { testKilledDuringRun(t, c) })

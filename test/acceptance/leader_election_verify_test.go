@@ -14,9 +14,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestPreferredLeaderElectionOnReleases covers the last release that needs the znode, the first and
+// TestCollectorsReleases_PreferredLeaderElection covers the last release that needs the znode, the first and
 // the last one with ZooKeeper that have a request for elections, and other kinds of controllers.
-func TestPreferredLeaderElectionOnReleases(t *testing.T) {
+func TestCollectorsReleases_PreferredLeaderElection(t *testing.T) {
 	t.Parallel()
 	leadersComeBack := func(name string, spec testbed.Spec) {
 		t.Run(name, func(t *testing.T) {
@@ -31,9 +31,9 @@ func TestPreferredLeaderElectionOnReleases(t *testing.T) {
 	leadersComeBack("4.4.0 with controllers of their own", testbed.Spec{Kafka: "4.4.0", Brokers: 2, Controllers: 3})
 }
 
-// TestAutoLeaderRebalance enables auto.leader.rebalance in the brokers with an interval of a few
+// TestLeadersBalance_AutoLeaderRebalance enables auto.leader.rebalance in the brokers with an interval of a few
 // seconds. It must not conflict with evenkeel.
-func TestAutoLeaderRebalance(t *testing.T) {
+func TestLeadersBalance_AutoLeaderRebalance(t *testing.T) {
 	t.Parallel()
 	onReleases(t, testAutoLeaderRebalance, "2.4.1", "4.4.0")
 }
@@ -76,9 +76,9 @@ func testAutoLeaderRebalance(t *testing.T, kafka string) {
 	}
 }
 
-// TestRestartWithDefaults leaves the leaders to Kafka's balancer, whose setting a dedicated controller does not reveal.
-// It takes one round of that balancer, which is five minutes.
-func TestRestartWithDefaults(t *testing.T) {
+// TestRebalanceElections_RestartWithDefaults leaves the leaders to Kafka's balancer, whose setting a dedicated
+// controller does not reveal. It takes one round of that balancer, which is five minutes.
+func TestRebalanceElections_RestartWithDefaults(t *testing.T) {
 	t.Parallel()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 3, Controllers: 1, Properties: map[string]string{"auto.leader.rebalance.enable": "true"}})
 	must(t, c.CreateTopic(t.Context(), "test", [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}, {0, 2, 1}}))
@@ -109,9 +109,9 @@ func TestRestartWithDefaults(t *testing.T) {
 	})
 }
 
-// TestSeveralInstances runs three instances for one cluster. Only one of them elects leaders,
+// TestRebalanceElections_SeveralInstances runs three instances for one cluster. Only one of them elects leaders,
 // manual elections by others are rejected, and another one takes over when it fails.
-func TestSeveralInstances(t *testing.T) {
+func TestRebalanceElections_SeveralInstances(t *testing.T) {
 	t.Parallel()
 	for _, spec := range []testbed.Spec{
 		{Kafka: "2.4.1", Brokers: 3, OneJVM: true},
@@ -211,9 +211,9 @@ func awaitLeader(t *testing.T, all []*program) (leader *program, others []*progr
 	return leader, others
 }
 
-// TestManualElection tests manual elections, pausing, resuming, and excluding topics, with
+// TestRebalanceElections_Manual tests manual elections, pausing, resuming, and excluding topics, with
 // ZooKeeper and in KRaft mode.
-func TestManualElection(t *testing.T) {
+func TestRebalanceElections_Manual(t *testing.T) {
 	t.Parallel()
 	onReleases(t, testManualElection, "0.9.0.1", "3.9.2", "4.4.0")
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestListenerDies has two consumers of different topics in one group, one of which is killed. The group must alert
-// until somebody pastes the command that evenkeel suggests.
-func TestListenerDies(t *testing.T) {
+// TestGroupsConsumers_ListenerDies has two consumers of different topics in one group, one of which is killed. The
+// group must alert until somebody pastes the command that evenkeel suggests.
+func TestGroupsConsumers_ListenerDies(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 1, MemberSessionTimeout: testbed.ShortSession})

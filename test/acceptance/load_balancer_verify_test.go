@@ -97,11 +97,11 @@ func testZooKeeperLoadBalancer(t *testing.T, c *testbed.Cluster) {
 	}
 }
 
-var quietTime = flag.Duration("quiet", time.Minute, "how long TestZooKeeperLoadBalancerFailures observes a healthy ensemble")
+var quietTime = flag.Duration("quiet", time.Minute, "how long TestQuorumFailures_ZooKeeperLoadBalancerFailures observes a healthy ensemble")
 
-// TestZooKeeperLoadBalancerFailures polls one address for three ZooKeeper servers at the default
+// TestQuorumFailures_ZooKeeperLoadBalancerFailures polls one address for three ZooKeeper servers at the default
 // interval: while nothing happens, with one server less, and without a quorum.
-func TestZooKeeperLoadBalancerFailures(t *testing.T) {
+func TestQuorumFailures_ZooKeeperLoadBalancerFailures(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2"})

@@ -14,8 +14,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestLongRebalance follows the advice for a group whose rebalance is waiting for a member that does not poll.
-func TestLongRebalance(t *testing.T) {
+// TestAlertsAdvice_LongRebalance follows the advice for a group whose rebalance is waiting for a member that does not poll.
+func TestAlertsAdvice_LongRebalance(t *testing.T) {
 	t.Parallel()
 	onReleases(t, testLongRebalance, "2.8.2", "4.4.0")
 }

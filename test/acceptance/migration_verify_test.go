@@ -17,9 +17,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestKRaftMigration migrates a cluster from ZooKeeper to KRaft, shortly after an ordinary restart of a broker. In
+// TestQuorumMigration migrates a cluster from ZooKeeper to KRaft, shortly after an ordinary restart of a broker. In
 // each phase, evenkeel must elect leaders, allow restarts, and fire no alert.
-func TestKRaftMigration(t *testing.T) {
+func TestQuorumMigration(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	m := startMigrationTest(t, false)
@@ -37,9 +37,9 @@ func TestKRaftMigration(t *testing.T) {
 	m.removeZooKeeper()
 }
 
-// TestKRaftMigrationWithOutages lets the controllers and then ZooKeeper lose their quorum during a migration, and
-// restarts evenkeel in between.
-func TestKRaftMigrationWithOutages(t *testing.T) {
+// TestQuorumTransitions_KRaftMigrationWithOutages lets the controllers and then ZooKeeper lose their quorum during a
+// migration, and restarts evenkeel in between.
+func TestQuorumTransitions_KRaftMigrationWithOutages(t *testing.T) {
 	t.Parallel()
 	m := startMigrationTest(t, true)
 	m.startControllers()
@@ -57,8 +57,9 @@ func TestKRaftMigrationWithOutages(t *testing.T) {
 	m.removeZooKeeper()
 }
 
-// TestKRaftMigrationWithACLs checks that evenkeel warns and approves no restart while it may not check the quorum.
-func TestKRaftMigrationWithACLs(t *testing.T) {
+// TestQuorumTransitions_KRaftMigrationWithACLs checks that evenkeel warns and approves no restart while it may not
+// check the quorum.
+func TestQuorumTransitions_KRaftMigrationWithACLs(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{

@@ -33,8 +33,8 @@ var documentedACLs = map[string]struct {
 // withoutACLs is the user who has none.
 const withoutACLs = "newcomer"
 
-// TestMissingACLs leaves out each documented ACL in turn, then all, and runs the command that evenkeel prints.
-func TestMissingACLs(t *testing.T) {
+// TestSelfDenials_MissingACLs leaves out each documented ACL in turn, then all, and runs the command that evenkeel prints.
+func TestSelfDenials_MissingACLs(t *testing.T) {
 	t.Parallel()
 	onReleases(t, testMissingACLs, "4.4.0", "2.8.2")
 }
@@ -94,8 +94,9 @@ func testMissingACLs(t *testing.T, release string) {
 	documented.awaitOnlyInformation()
 }
 
-// TestKafkaExporterACLs has users with the two ACLs of kafka_exporter, and a team whose ACLs cover only its own names.
-func TestKafkaExporterACLs(t *testing.T) {
+// TestSelfDenials_KafkaExporterACLs has users with the two ACLs of kafka_exporter, and a team whose ACLs cover only its
+// own names.
+func TestSelfDenials_KafkaExporterACLs(t *testing.T) {
 	t.Parallel()
 	onReleases(t, testKafkaExporterACLs, "4.4.0", "2.8.2")
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestMissingMetadataOnReleases lets the only broker advertise an address at which the controller cannot reach it.
-func TestMissingMetadataOnReleases(t *testing.T) {
+// TestCollectorsReleases_MissingMetadata lets the only broker advertise an address at which the controller cannot reach it.
+func TestCollectorsReleases_MissingMetadata(t *testing.T) {
 	onReleases(t, testMissingMetadata, "0.9.0.1", "3.9.2")
 }
 

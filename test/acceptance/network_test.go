@@ -17,8 +17,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestNetwork checks that evenkeel names the right broker if each one has its own host.
-func TestNetwork(t *testing.T) {
+// TestCollectorsNetwork_Faults checks that evenkeel names the right broker if each one has its own host.
+func TestCollectorsNetwork_Faults(t *testing.T) {
 	testbed.Isolate(t, func(t *testing.T) {
 		c := testbed.StartT(t, testbed.Spec{
 			Kafka: "4.4.0", Brokers: 3, Controllers: 1, SeparateHosts: true,
@@ -33,7 +33,7 @@ func TestNetwork(t *testing.T) {
 }
 
 // The proxy of a dead node still accepts connections, and then closes them. That must not change the page.
-func TestQuorumLostBehindProxies(t *testing.T) {
+func TestCollectorsNetwork_QuorumLostBehindProxies(t *testing.T) {
 	t.Parallel()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 3, Proxies: true})
 	must(t, c.CreateTopic(t.Context(), "test", [][]int32{{0, 1, 2}}))

@@ -63,8 +63,8 @@ func (m *pagedCluster) wantOnlyWatchdog() {
 	}
 }
 
-// TestRecreatedCluster watches one cluster as disposable and as usual.
-func TestRecreatedCluster(t *testing.T) {
+// TestSelfIdentity_RecreatedCluster watches one cluster as disposable and as usual.
+func TestSelfIdentity_RecreatedCluster(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
 		c := startSingleNode(t, kafka)
@@ -135,8 +135,9 @@ func startBalancer(t *testing.T, target *atomic.Pointer[testbed.Cluster]) string
 	return listener.Addr().String()
 }
 
-// TestSwitchedAddress moves the bootstrap address from a cluster with ZooKeeper to one with KRaft and other topics.
-func TestSwitchedAddress(t *testing.T) {
+// TestSelfIdentity_SwitchedAddress moves the bootstrap address from a cluster with ZooKeeper to one with KRaft and
+// other topics.
+func TestSelfIdentity_SwitchedAddress(t *testing.T) {
 	t.Parallel()
 	blue := startSingleNode(t, "3.9.2")
 	green := startSingleNode(t, "4.4.0")
@@ -189,8 +190,8 @@ func TestSwitchedAddress(t *testing.T) {
 	must(t, watches(usual, blue, 0))
 }
 
-// TestTwoClusters configures two KRaft nodes that each list only themselves as a voter. Both have node ID 0.
-func TestTwoClusters(t *testing.T) {
+// TestSelfIdentity_TwoClusters configures two KRaft nodes that each list only themselves as a voter. Both have node ID 0.
+func TestSelfIdentity_TwoClusters(t *testing.T) {
 	t.Parallel()
 	first := startSingleNode(t, "4.4.0")
 	second := startSingleNode(t, "4.4.0")

@@ -83,8 +83,9 @@ func (in *inbox) match(patterns []string) (string, error) {
 	return "", fmt.Errorf("got %s", strings.Join(in.messages, "\n"))
 }
 
-// TestNotifications checks what people get for a dead broker and a stalled group, by both ways of evaluation.
-func TestNotifications(t *testing.T) {
+// TestAlertsNotifications_Delivery checks what people get for a dead broker and a stalled group, by both ways of
+// evaluation.
+func TestAlertsNotifications_Delivery(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", Brokers: 3, ZooKeepers: 1})

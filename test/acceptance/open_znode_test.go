@@ -16,8 +16,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/util/snapshottest"
 )
 
-// TestOpenZnode runs evenkeel without a login on a cluster with zookeeper.set.acl=true, and then follows its advice.
-func TestOpenZnode(t *testing.T) {
+// TestCollectorsLogins_OpenZnode runs evenkeel without a login on a cluster with zookeeper.set.acl=true, and then
+// follows its advice.
+func TestCollectorsLogins_OpenZnode(t *testing.T) {
 	t.Parallel()
 	const login = ", sasl: {mechanism: DIGEST-MD5, username: alice, password: right}"
 	const advice = "ZooKeeper login"

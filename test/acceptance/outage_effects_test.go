@@ -36,8 +36,8 @@ func (p *program) expectOnlyAlerts(period time.Duration, allowed ...string) {
 	}
 }
 
-// TestOutageEffects kills two of three brokers under five healthy groups.
-func TestOutageEffects(t *testing.T) {
+// TestAlertsNotifications_OutageEffects kills two of three brokers under five healthy groups.
+func TestAlertsNotifications_OutageEffects(t *testing.T) {
 	t.Parallel()
 	for name, controllers := range map[string]int{"separate": 1, "combined": 0} {
 		t.Run(name, func(t *testing.T) {

@@ -15,8 +15,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestOwners has two teams: billing has a stopped consumer, and search gets a dead letter.
-func TestOwners(t *testing.T) {
+// TestExporterOwners_Teams has two teams: billing has a stopped consumer, and search gets a dead letter.
+func TestExporterOwners_Teams(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 1})

@@ -12,7 +12,7 @@ import (
 )
 
 // Many tests compare per-partition series with the cluster, so the helpers turn them on. A test keeps evenkeel's
-// default by writing the per_partition key without a value, as TestDashboards does.
+// default by writing the per_partition key without a value, as TestExporterPage_Dashboards does.
 
 // withPartitionFlag adds --metrics.per-partition if evenkeel's own flags describe the cluster.
 func withPartitionFlag(flags []string) []string {

@@ -90,8 +90,9 @@ const acceptsNothing = "is not accepting messages"
 // onThreeBrokers is an assignment that makes the probe check brokers 0 to 2.
 var onThreeBrokers = [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}}
 
-// TestProbe lets brokers fail in the ways that the probe is for, and in those that it must not misunderstand.
-func TestProbe(t *testing.T) {
+// TestCollectorsWriteprobe_Basics lets brokers fail in the ways that the probe is for, and in those that it must not
+// misunderstand.
+func TestCollectorsWriteprobe_Basics(t *testing.T) {
 	t.Parallel()
 	onReleases(t, testProbe, "0.9.0.1", "3.9.2", "4.4.0")
 }
@@ -163,8 +164,8 @@ func testProbe(t *testing.T, kafka string) {
 	}
 }
 
-// TestProbeNamesSlowBroker checks that a slow broker is named if some leaders do not wait for it.
-func TestProbeNamesSlowBroker(t *testing.T) {
+// TestCollectorsWriteprobe_NamesSlowBroker checks that a slow broker is named if some leaders do not wait for it.
+func TestCollectorsWriteprobe_NamesSlowBroker(t *testing.T) {
 	t.Parallel()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", Brokers: 4, HangingDisks: true, Properties: map[string]string{"num.io.threads": "8"}})
 	p := startProbing(t, c)
@@ -213,11 +214,11 @@ func restoreLeaders(t *testing.T, c *testbed.Cluster) {
 	must(t, c.ElectPreferred(t.Context(), "evenkeel-probe"))
 }
 
-var probeFor = flag.Duration("probe.duration", time.Minute, "how long TestProbeDuringRestarts restarts brokers")
+var probeFor = flag.Duration("probe.duration", time.Minute, "how long TestCollectorsWriteprobe_DuringRestarts restarts brokers")
 
-// TestProbeDuringRestarts restarts one broker after another. No record may seem to be lost, and no broker to
-// accept nothing.
-func TestProbeDuringRestarts(t *testing.T) {
+// TestCollectorsWriteprobe_DuringRestarts restarts one broker after another. No record may seem to be lost, and no
+// broker to accept nothing.
+func TestCollectorsWriteprobe_DuringRestarts(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
 		ctx := t.Context()
@@ -245,9 +246,9 @@ func TestProbeDuringRestarts(t *testing.T) {
 	}, "0.9.0.1", "3.9.2", "4.4.0")
 }
 
-// TestProbePrivileges checks that the documented privileges suffice, that missing ones are named, and that
+// TestCollectorsWriteprobe_Privileges checks that the documented privileges suffice, that missing ones are named, and that
 // only the instance that runs the elections writes.
-func TestProbePrivileges(t *testing.T) {
+func TestCollectorsWriteprobe_Privileges(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{

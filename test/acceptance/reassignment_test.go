@@ -11,8 +11,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestExpansion copies a partition to an empty broker under a throttle, and watches it with default settings.
-func TestExpansion(t *testing.T) { onReleases(t, testExpansion, "3.9.2") }
+// TestReplicationExpansion copies a partition to an empty broker under a throttle, and watches it with default settings.
+func TestReplicationExpansion(t *testing.T) { onReleases(t, testExpansion, "3.9.2") }
 
 func testExpansion(t *testing.T, kafka string) {
 	ctx := t.Context()

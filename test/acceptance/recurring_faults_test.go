@@ -89,7 +89,7 @@ func stall(t *testing.T, s *testbed.Server, stalled, running time.Duration) {
 	time.Sleep(running)
 }
 
-func TestRecurringElections(t *testing.T) {
+func TestQuorumDisasters_RecurringElections(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Controllers: 3, Brokers: 2})
@@ -116,8 +116,8 @@ func TestRecurringElections(t *testing.T) {
 	must(t, m.check(3, "ignoring alerts.overrides", "--restart=0"))
 }
 
-// TestEmptiedZooKeeper follows first the usual wrong advice, and then the runbook.
-func TestEmptiedZooKeeper(t *testing.T) {
+// TestQuorumDisasters_EmptiedZooKeeper follows first the usual wrong advice, and then the runbook.
+func TestQuorumDisasters_EmptiedZooKeeper(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", ZooKeepers: 1, Brokers: 2})

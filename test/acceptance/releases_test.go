@@ -17,8 +17,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestBrokerRestartOnReleases covers the releases that make test leaves out.
-func TestBrokerRestartOnReleases(t *testing.T) {
+// TestCollectorsReleases_BrokerRestart covers the releases that make test leaves out.
+func TestCollectorsReleases_BrokerRestart(t *testing.T) {
 	t.Parallel()
 	onReleases(t, testBrokerRestart, releasesInBetween()...)
 }
@@ -29,29 +29,29 @@ func releasesInBetween() []string {
 	return all[1 : len(all)-1]
 }
 
-// TestRollingUpgradeToMetadata upgrades a cluster from 2.8.2 to 3.9.2.
-func TestRollingUpgradeToMetadata(t *testing.T) {
+// TestQuorumTransitions_RollingUpgradeToMetadata upgrades a cluster from 2.8.2 to 3.9.2.
+func TestQuorumTransitions_RollingUpgradeToMetadata(t *testing.T) {
 	t.Parallel()
 	rollingUpgrade(t, testbed.Spec{Kafka: "2.8.2", ZooKeeper: "3.9.5", OneJVM: true}, "3.9.2", "2.8", "3.9")
 }
 
-// TestBrokerRestartOnOldKRaft covers releases that support both ZooKeeper and KRaft.
-func TestBrokerRestartOnOldKRaft(t *testing.T) {
+// TestCollectorsReleases_BrokerRestartOnOldKRaft covers releases that support both ZooKeeper and KRaft.
+func TestCollectorsReleases_BrokerRestartOnOldKRaft(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
 		testBrokerRestartKRaft(t, kafka, "unregistered")
 	}, "3.3.2", "3.9.2")
 }
 
-// TestBootstrapServersOnlyOnReleases covers all other releases with ZooKeeper.
-func TestBootstrapServersOnlyOnReleases(t *testing.T) {
+// TestCollectorsReleases_BootstrapServersOnly covers all other releases with ZooKeeper.
+func TestCollectorsReleases_BootstrapServersOnly(t *testing.T) {
 	t.Parallel()
 	onReleases(t, testBootstrapServersOnly, releasesInBetween()...)
 }
 
-// TestAuthenticationOnReleases covers releases with different authentication requests, with and
+// TestCollectorsReleases_Authentication covers releases with different authentication requests, with and
 // without ZooKeeper addresses in the configuration.
-func TestAuthenticationOnReleases(t *testing.T) {
+func TestCollectorsReleases_Authentication(t *testing.T) {
 	t.Parallel()
 	onReleases(t, testAuthentication, "1.1.1", "2.1.1", "2.4.1", "2.8.2", "3.3.2", "3.9.2")
 }
@@ -117,9 +117,9 @@ func testAuthentication(t *testing.T, kafka string) {
 	)
 }
 
-// TestMinISRAboveReplicasOnReleases compares evenkeel with what happens to a write. From 3.7 on,
+// TestCollectorsReleases_MinISRAboveReplicas compares evenkeel with what happens to a write. From 3.7 on,
 // Kafka requires no more in-sync replicas than the partition has replicas.
-func TestMinISRAboveReplicasOnReleases(t *testing.T) {
+func TestCollectorsReleases_MinISRAboveReplicas(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
 		underMinISR := 1
@@ -144,16 +144,16 @@ func TestMinISRAboveReplicasOnReleases(t *testing.T) {
 	}, "1.1.1", "2.8.2", "3.3.2", "3.9.2")
 }
 
-// TestRollingUpgrade upgrades a cluster from 0.9.0.1, in which unsupported requests affect other
+// TestQuorumTransitions_RollingUpgrade upgrades a cluster from 0.9.0.1, in which unsupported requests affect other
 // clients, to 0.10.2.2.
-func TestRollingUpgrade(t *testing.T) {
+func TestQuorumTransitions_RollingUpgrade(t *testing.T) {
 	t.Parallel()
 	rollingUpgrade(t, testbed.Spec{Chroot: "/kafka", OneJVM: true}, "0.10.2.2", "0.9.0.1", "0.10.2")
 }
 
-// TestRollingUpgradeKRaft checks what evenkeel shows of an upgrade: the brokers that are left, and then
+// TestQuorumTransitions_RollingUpgradeKRaft checks what evenkeel shows of an upgrade: the brokers that are left, and then
 // the features to finalize.
-func TestRollingUpgradeKRaft(t *testing.T) {
+func TestQuorumTransitions_RollingUpgradeKRaft(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", KRaft: true, Brokers: 3})

@@ -33,8 +33,8 @@ const (
 	webPasswordHash = "$2y$10$QOauhQNbBCuQDKes6eFzPeMqBSjb7Mr5DUmpZ/VcEd00UAV/LDeSi"
 )
 
-// TestRemoteCommands runs commands on a host that has no configuration of evenkeel and cannot reach Kafka.
-func TestRemoteCommands(t *testing.T) {
+// TestExporterRemote runs commands on a host that has no configuration of evenkeel and cannot reach Kafka.
+func TestExporterRemote(t *testing.T) {
 	testbed.Isolate(t, func(t *testing.T) {
 		ctx := t.Context()
 		c := testbed.StartT(t, testbed.Spec{

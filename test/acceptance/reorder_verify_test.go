@@ -14,8 +14,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestEvenLeaders runs elect --reorder on a skewed cluster while clients are using it.
-func TestEvenLeaders(t *testing.T) {
+// TestLeadersBalance_EvenLeaders runs elect --reorder on a skewed cluster while clients are using it.
+func TestLeadersBalance_EvenLeaders(t *testing.T) {
 	t.Parallel()
 	onReleases(t, testEvenLeaders, "2.4.1", "3.9.2", "4.4.0")
 }

@@ -13,9 +13,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestReplacedController gives a controller of a dynamic quorum an empty disk. The runbook and evenkeel's problem must
-// have the same commands, and these must make the controller a voter again.
-func TestReplacedController(t *testing.T) {
+// TestAlertsRunbooks_ReplacedController gives a controller of a dynamic quorum an empty disk. The runbook and
+// evenkeel's problem must have the same commands, and these must make the controller a voter again.
+func TestAlertsRunbooks_ReplacedController(t *testing.T) {
 	t.Parallel()
 	const alert = "KafkaQuorumAtRisk"
 	ctx := t.Context()

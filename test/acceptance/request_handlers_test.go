@@ -12,9 +12,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestPollingWithoutZooKeeper polls a broker that has lost ZooKeeper. Each request for the settings of a topic blocks
-// one of its request handlers until ZooKeeper is back, and producers need the same handlers.
-func TestPollingWithoutZooKeeper(t *testing.T) {
+// TestCollectorsPolling_WithoutZooKeeper polls a broker that has lost ZooKeeper. Each request for the settings of a
+// topic blocks one of its request handlers until ZooKeeper is back, and producers need the same handlers.
+func TestCollectorsPolling_WithoutZooKeeper(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", Brokers: 1, ZooKeepers: 1, Properties: map[string]string{"num.io.threads": "8"}})
@@ -38,8 +38,9 @@ func TestPollingWithoutZooKeeper(t *testing.T) {
 	must(t, failed["test"])
 }
 
-// TestProbeLeavesThreads hangs the disk of a broker that closes idle connections soon, so that no request stays open.
-func TestProbeLeavesThreads(t *testing.T) {
+// TestCollectorsWriteprobe_LeavesThreads hangs the disk of a broker that closes idle connections soon, so that no
+// request stays open.
+func TestCollectorsWriteprobe_LeavesThreads(t *testing.T) {
 	t.Parallel()
 	c := testbed.StartT(t, testbed.Spec{
 		Kafka: "4.4.0", Brokers: 1, HangingDisks: true,

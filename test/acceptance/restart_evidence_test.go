@@ -12,9 +12,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestRestartEvidence has clusters that look healthy, but in which stopping broker 0 would stop writes. After the fix,
-// the answer is yes, and no acknowledged message is lost.
-func TestRestartEvidence(t *testing.T) {
+// TestBrokersRestarts_Evidence has clusters that look healthy, but in which stopping broker 0 would stop writes. After
+// the fix, the answer is yes, and no acknowledged message is lost.
+func TestBrokersRestarts_Evidence(t *testing.T) {
 	t.Parallel()
 	t.Run("quorum leader does not resign", func(t *testing.T) {
 		t.Parallel()

@@ -11,8 +11,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestRestartCheck performs a rolling restart and runs the check command before each step.
-func TestRestartCheck(t *testing.T) {
+// TestBrokersRestarts_Check performs a rolling restart and runs the check command before each step.
+func TestBrokersRestarts_Check(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 3, Controllers: 1})

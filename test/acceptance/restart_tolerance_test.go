@@ -11,8 +11,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestRestartWithAcceptedTopic has a topic with two replicas that inherits min.insync.replicas=2.
-func TestRestartWithAcceptedTopic(t *testing.T) {
+// TestBrokersRestarts_AcceptedTopic has a topic with two replicas that inherits min.insync.replicas=2.
+func TestBrokersRestarts_AcceptedTopic(t *testing.T) {
 	t.Parallel()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", Brokers: 3, OneJVM: true, Properties: map[string]string{"min.insync.replicas": "2"}})
 	must(t, c.CreateTopic(t.Context(), "scratch", [][]int32{{0, 1}}))

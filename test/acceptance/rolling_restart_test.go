@@ -36,9 +36,9 @@ done
 evenkeel check --cluster=c --restart=0 --wait=30m
 `
 
-// TestRollingRestart runs both scripts while a producer writes with acks=all and an unrelated consumer group has
+// TestBrokersRestarts_Rolling runs both scripts while a producer writes with acks=all and an unrelated consumer group has
 // stopped. Only the documented one needs a running evenkeel.
-func TestRollingRestart(t *testing.T) {
+func TestBrokersRestarts_Rolling(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
 		ctx := t.Context()

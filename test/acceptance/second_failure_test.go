@@ -15,8 +15,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestSecondFailure breaks a cluster whose first alert is silenced. Settings, rules and routes are the defaults.
-func TestSecondFailure(t *testing.T) {
+// TestAlertsNotifications_SecondFailure breaks a cluster whose first alert is silenced. Settings, rules and routes are
+// the defaults.
+func TestAlertsNotifications_SecondFailure(t *testing.T) {
 	t.Parallel()
 	minISR := map[string]string{"min.insync.replicas": "2"}
 	t.Run("the same alert", func(t *testing.T) {

@@ -15,8 +15,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestFrozenBroker suspends a broker with SIGSTOP: it accepts connections but does not respond.
-func TestFrozenBroker(t *testing.T) {
+// TestBrokersRestarts_FrozenBroker suspends a broker with SIGSTOP: it accepts connections but does not respond.
+func TestBrokersRestarts_FrozenBroker(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{OneJVM: true, SessionTimeout: testbed.ShortSession})
@@ -95,8 +95,8 @@ func (p *program) goroutines() float64 {
 	return lowest
 }
 
-// TestStartBeforeCluster starts evenkeel before Kafka and ZooKeeper.
-func TestStartBeforeCluster(t *testing.T) {
+// TestCollectorsPolling_StartBeforeCluster starts evenkeel before Kafka and ZooKeeper.
+func TestCollectorsPolling_StartBeforeCluster(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{})
@@ -152,9 +152,9 @@ func TestStartBeforeCluster(t *testing.T) {
 	})
 }
 
-// TestUnresolvableAdvertisedListener covers a broker that advertises a name that clients cannot
+// TestBrokersRestarts_UnresolvableAdvertisedListener covers a broker that advertises a name that clients cannot
 // resolve.
-func TestUnresolvableAdvertisedListener(t *testing.T) {
+func TestBrokersRestarts_UnresolvableAdvertisedListener(t *testing.T) {
 	t.Parallel()
 	c := testbed.StartT(t, testbed.Spec{
 		OneJVM:           true,

@@ -8,8 +8,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestSharedCluster runs the tests that only read a healthy cluster.
-func TestSharedCluster(t *testing.T) {
+// TestCollectorsPolling_SharedCluster runs the tests that only read a healthy cluster.
+func TestCollectorsPolling_SharedCluster(t *testing.T) {
 	t.Parallel()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", OneJVM: true})
 	t.Run("ZooKeeper load balancer", func(t *testing.T) { testZooKeeperLoadBalancer(t, c) })

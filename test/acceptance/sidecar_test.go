@@ -16,8 +16,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestSidecars runs one instance next to each broker and ZooKeeper server, with the flags of the example.
-func TestSidecars(t *testing.T) {
+// TestCollectorsSidecars_Metrics runs one instance next to each broker and ZooKeeper server, with the flags of the example.
+func TestCollectorsSidecars_Metrics(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", Brokers: 3, ListsClientPorts: true})
@@ -68,9 +68,9 @@ func TestSidecars(t *testing.T) {
 	}
 }
 
-// TestReplacedSidecars replaces every pod of a StatefulSet, with its broker and its emptyDir. Like Kubernetes, it goes on
-// as soon as the broker is ready, and does not wait for the sidecar to take anything over.
-func TestReplacedSidecars(t *testing.T) {
+// TestCollectorsSidecars_Replaced replaces every pod of a StatefulSet, with its broker and its emptyDir. Like
+// Kubernetes, it goes on as soon as the broker is ready, and does not wait for the sidecar to take anything over.
+func TestCollectorsSidecars_Replaced(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
 		c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Brokers: 3})

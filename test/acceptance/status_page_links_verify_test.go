@@ -18,13 +18,13 @@ import (
 	"github.com/evenkeel/evenkeel/test/util/simulation"
 )
 
-var linkShots = flag.String("link-shots", "", "directory for the screenshots of TestStatusPageLinks")
+var linkShots = flag.String("link-shots", "", "directory for the screenshots of TestExporterPage_Links")
 
 // awkwardGroups have names that a browser would resolve as a path.
 var awkwardGroups = []string{".", "..", "billing/eu", "a//b/../c/"}
 
-// TestStatusPageLinks follows links in a simulated cluster in which the groups of two teams are lagging.
-func TestStatusPageLinks(t *testing.T) {
+// TestExporterPage_Links follows links in a simulated cluster in which the groups of two teams are lagging.
+func TestExporterPage_Links(t *testing.T) {
 	t.Parallel()
 	url := serveLaggingTeams(t)
 	browser := startBrowser(t)

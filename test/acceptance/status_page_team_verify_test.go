@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// TestStatusPageKeepsTeam clicks through the views of a team with a lagging group, and of another team. Its cluster is
+// TestExporterPage_KeepsTeam clicks through the views of a team with a lagging group, and of another team. Its cluster is
 // simulated.
-func TestStatusPageKeepsTeam(t *testing.T) {
+func TestExporterPage_KeepsTeam(t *testing.T) {
 	t.Parallel()
 	_, url := serveTeams(t)
 	browser := startBrowser(t)

@@ -14,8 +14,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestStatusPageShowsNothingOldAsCurrent follows a cluster on a phone, from healthy until all brokers are dead.
-func TestStatusPageShowsNothingOldAsCurrent(t *testing.T) {
+// TestExporterPage_ShowsNothingOldAsCurrent follows a cluster on a phone, from healthy until all brokers are dead.
+func TestExporterPage_ShowsNothingOldAsCurrent(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", ZooKeepers: 1, Brokers: 3})

@@ -66,8 +66,8 @@ func (l *statusPages) checkViews(base string, views map[string]string) {
 	}
 }
 
-// TestStatusPageUpdates checks that open status pages show failures and recovery without a reload.
-func TestStatusPageUpdates(t *testing.T) {
+// TestExporterPage_Updates checks that open status pages show failures and recovery without a reload.
+func TestExporterPage_Updates(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := startBusyCluster(

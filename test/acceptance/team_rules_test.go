@@ -28,9 +28,9 @@ receivers:
     slack_configs: [{api_url: "http://chat.example.org/kafka", text: 'BEGIN{{ template "telegram.default.message" . }}END'}]
 `
 
-// TestTeamRules checks what a team gets from two replicas with the rule file as it is checked in. The same
-// faults must also alert with minimal metrics.
-func TestTeamRules(t *testing.T) {
+// TestAlertsNotifications_TeamRules checks what a team gets from two replicas with the rule file as it is checked in.
+// The same faults must also alert with minimal metrics.
+func TestAlertsNotifications_TeamRules(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 3, Controllers: 1})

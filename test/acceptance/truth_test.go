@@ -18,13 +18,13 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-var truthSeed = flag.Uint64("truth.seed", 0, "decides when TestTruth polls and how long its faults last; 0: another seed each time")
+var truthSeed = flag.Uint64("truth.seed", 0, "decides when TestReplicationTruth polls and how long its faults last; 0: another seed each time")
 
 const defaultPollInterval = 15 * time.Second
 
-// TestTruth compares what evenkeel counts with what happened between its polls. The poll interval and
+// TestReplicationTruth compares what evenkeel counts with what happened between its polls. The poll interval and
 // replica.lag.time.max.ms keep their defaults, because their ratio decides what a poll can see.
-func TestTruth(t *testing.T) {
+func TestReplicationTruth(t *testing.T) {
 	seed := cmp.Or(*truthSeed, uint64(time.Now().Unix()))
 	t.Logf("to replay: -truth.seed %d", seed)
 	for _, kafka := range []string{"3.9.2", "4.4.0"} {

@@ -15,9 +15,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestUncleanElectionDuringRestart gives two offline partitions a leader while evenkeel is not running. Only one of
+// TestLeadersUnclean_ElectionDuringRestart gives two offline partitions a leader while evenkeel is not running. Only one of
 // them loses messages.
-func TestUncleanElectionDuringRestart(t *testing.T) {
+func TestLeadersUnclean_ElectionDuringRestart(t *testing.T) {
 	t.Parallel()
 	for _, spec := range []testbed.Spec{
 		{Kafka: "2.8.2", Brokers: 3, ZooKeepers: 1},
@@ -57,9 +57,9 @@ func testUncleanElectionDuringRestart(t *testing.T, c *testbed.Cluster) {
 	p.waitForMetrics("one election was unclean", time.Minute, "kafka_offline_partitions 0", "kafka_unclean_leader_elections_total 1")
 }
 
-// TestLostLogDuringRestart lets the last leaders of two partitions return after a crash, while evenkeel is not running.
-// With eligible leader replicas, Kafka elects both. Only one of them has lost its log.
-func TestLostLogDuringRestart(t *testing.T) {
+// TestLeadersUnclean_LostLogDuringRestart lets the last leaders of two partitions return after a crash, while evenkeel
+// is not running. With eligible leader replicas, Kafka elects both. Only one of them has lost its log.
+func TestLeadersUnclean_LostLogDuringRestart(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 3, Controllers: 1})

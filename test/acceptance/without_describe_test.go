@@ -12,9 +12,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestRecoveryWithoutDescribe checks that the problems of a user without DESCRIBE on the cluster resolve, also those in
-// the state file.
-func TestRecoveryWithoutDescribe(t *testing.T) {
+// TestSelfDenials_RecoveryWithoutDescribe checks that the problems of a user without DESCRIBE on the cluster resolve,
+// also those in the state file.
+func TestSelfDenials_RecoveryWithoutDescribe(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{

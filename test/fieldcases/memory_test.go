@@ -28,9 +28,9 @@ const (
 // loopback is the real network, which another process can reach.
 var loopback = network{"127.0.0.1", net.Listen}
 
-// TestPeakMemory runs evenkeel on a cluster with 20,000 partitions and 1,000 groups, while others
+// TestCollectorsPeers_PeakMemory runs evenkeel on a cluster with 20,000 partitions and 1,000 groups, while others
 // try to exhaust its memory.
-func TestPeakMemory(t *testing.T) {
+func TestCollectorsPeers_PeakMemory(t *testing.T) {
 	evenkeel := filepath.Join(t.TempDir(), "evenkeel")
 	if out, err := exec.Command("go", "build", "-o", evenkeel, "../..").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

@@ -4,8 +4,8 @@ package lives
 
 import "testing"
 
-// TestDisabledAlerts switches off each alert in turn. A life that holds with the alert must then miss it.
-func TestDisabledAlerts(t *testing.T) {
+// TestAlertsDemands_DisabledAlerts switches off each alert in turn. A life that holds with the alert must then miss it.
+func TestAlertsDemands_DisabledAlerts(t *testing.T) {
 	for alert := range demandingLives {
 		t.Run(alert, func(t *testing.T) {
 			t.Parallel()

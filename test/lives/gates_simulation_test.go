@@ -4,7 +4,7 @@ package lives
 
 import "testing"
 
-// TestOverridesKeepGates tries one override for each fault. TestAllOverridesKeepGates tries the others.
+// TestOverridesKeepGates tries one override for each fault. TestAlertsDemands_AllOverridesKeepGates tries the others.
 func TestOverridesKeepGates(t *testing.T) {
 	for _, f := range gatedFaults {
 		t.Run(f.alert, func(t *testing.T) {

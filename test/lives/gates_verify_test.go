@@ -4,8 +4,9 @@ package lives
 
 import "testing"
 
-// TestAllOverridesKeepGates checks that no override, looser or stricter, changes an election or a restart check.
-func TestAllOverridesKeepGates(t *testing.T) {
+// TestAlertsDemands_AllOverridesKeepGates checks that no override, looser or stricter, changes an election or a restart
+// check.
+func TestAlertsDemands_AllOverridesKeepGates(t *testing.T) {
 	for _, f := range gatedFaults {
 		t.Run(f.alert, func(t *testing.T) {
 			t.Parallel()

@@ -18,9 +18,9 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// TestExpireSession kills and restarts the controller, and then another broker. The sessions must end through
+// TestTestbed_ExpireSession kills and restarts the controller, and then another broker. The sessions must end through
 // ExpireSession, and not count as failures.
-func TestExpireSession(t *testing.T) {
+func TestTestbed_ExpireSession(t *testing.T) {
 	t.Parallel()
 	for _, kafka := range Chosen("0.9.0.1", "2.1.1", "3.3.2", "3.9.2", "4.4.0") {
 		t.Run(kafka, func(t *testing.T) {
@@ -56,8 +56,8 @@ func haveISRs(size int) func([]Partition) bool {
 	}
 }
 
-// TestFailure signals servers without the knowledge of the testbed. A wait for something else must report that.
-func TestFailure(t *testing.T) {
+// TestTestbed_Failure signals servers without the knowledge of the testbed. A wait for something else must report that.
+func TestTestbed_Failure(t *testing.T) {
 	t.Parallel()
 	short := map[string]string{"zookeeper.session.timeout.ms": "10000", "broker.session.timeout.ms": "10000"}
 	broker := func(c *Cluster) *Server { return c.Broker(0) }

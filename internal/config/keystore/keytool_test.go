@@ -11,9 +11,9 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 )
 
-// TestFilesOfKeytool has stores as today's Java writes them, and as Java 8 did. Strimzi's are those of keytool and
-// OpenSSL.
-func TestFilesOfKeytool(t *testing.T) {
+// TestCollectorsLogins_FilesOfKeytool has stores as today's Java writes them, and as Java 8 did. Strimzi's are those of
+// keytool and OpenSSL.
+func TestCollectorsLogins_FilesOfKeytool(t *testing.T) {
 	const (
 		trust   = "keytool -importcert -noprompt -file middle.pem -keystore out -storepass secret "
 		convert = export + "-in chain.pem -inkey client.key -name client; mv out in.p12; " +
@@ -40,8 +40,8 @@ func TestFilesOfKeytool(t *testing.T) {
 	})
 }
 
-// TestFilesOfCertManager writes stores with the library and the profiles that cert-manager uses.
-func TestFilesOfCertManager(t *testing.T) {
+// TestCollectorsLogins_FilesOfCertManager writes stores with the library and the profiles that cert-manager uses.
+func TestCollectorsLogins_FilesOfCertManager(t *testing.T) {
 	w := newWorkshop(t)
 	source, err := Parse(w.run("cat chain.pem client.key > out"), "")
 	if err != nil {
