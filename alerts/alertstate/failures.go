@@ -85,10 +85,6 @@ type failure struct {
 	// IsReported is true once any alert has fired for the failure. By is that alert, for as long as it is firing.
 	IsReported bool     `json:"reported,omitempty"`
 	By         AlertKey `json:"by,omitzero"`
-
-	// IsExcused and Report are only read from the state file of 0.8.0.
-	IsExcused bool    `json:"excused,omitempty"`
-	Report    *report `json:"report,omitempty"`
 }
 
 func (f *failure) last() *occurrence { return &f.Occurrences[len(f.Occurrences)-1] }

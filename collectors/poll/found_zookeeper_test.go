@@ -237,10 +237,9 @@ func TestPollsDoNotWaitForSilentServers(t *testing.T) {
 	})
 }
 
-// Release 0.11.0 has saved the servers without looking at the addresses.
 func TestBrokersBehindAProxyKeepTheirAddresses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := newListedServers(t, "a:1", cluster.FoundZooKeeper{Servers: []string{"a:1"}}, map[string]any{})
+		l := newListedServers(t, "a:1", cluster.FoundZooKeeper{Unconfirmed: []string{"a:1"}}, map[string]any{})
 		registered, _ := l.f.registry.Registrations.Get()
 		for _, b := range registered {
 			b.Endpoints = []cluster.Endpoint{{Host: "behind", Port: 1}}

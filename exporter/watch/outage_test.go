@@ -201,9 +201,6 @@ func TestOutageSurvivesStateFile(t *testing.T) {
 		return string(data)
 	}
 	clustertest.Equal(t, "restored state", restoredJSON(file.Cluster("a")), restoredJSON(in.file.Cluster("a")))
-	for _, p := range file.Cluster("a").Problems.Problems {
-		clustertest.Equal(t, "stored action", p.AdviceAsText, nil)
-	}
 }
 
 // TestOutageAllocatesLittle fails if a poll rebuilds the alerts for each metric, or parses a template for each alert.

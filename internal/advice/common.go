@@ -1,7 +1,5 @@
 package advice
 
-import "strings"
-
 const (
 	idClientConfig ID = "write client config"
 	// LongUnchecked is the step that says how to clear a problem that cannot be checked.
@@ -25,20 +23,6 @@ var (
 	UncleanLoss = DataLoss("unclean election", "In an unclean election, you LOSE all messages that the new leader does not have, "+
 		"including acknowledged ones.")
 )
-
-// FromSteps returns the advice of a problem that an earlier release has stored without IDs.
-func FromSteps(steps Steps) (a Advice) {
-	for _, step := range steps {
-		switch {
-		case strings.Contains(step.Text, "has not been able to check this"):
-			step.ID = LongUnchecked
-		case step.Command == "" && strings.Contains(step.Text, " "+clientConfigFile):
-			step.ID = idClientConfig
-		}
-		a.Steps = append(a.Steps, step)
-	}
-	return a
-}
 
 // LowerMinISR returns the step that lets a topic accept writes with fewer in-sync replicas.
 func (t Tools) LowerMinISR(topic string, to int) Advice {

@@ -80,7 +80,7 @@ type SavedHistory struct {
 	ImbalanceSince  time.Time             `json:"imbalance_since,omitzero"` // zero if leadership is balanced or this is unknown
 	DataLoss        DataLoss              `json:"data_loss,omitzero"`
 	// LastCopies outlasts DataLossPeriod and MaxSavedAge. An entry ends when its replicas return or are removed.
-	// It is nil in the state of 0.6.0, so an empty map is saved too.
+	// An empty map is saved too, because a missing one marks the format of 0.6.0.
 	LastCopies LastCopies `json:"last_copies,omitzero"`
 	// ISRSteps contains when the ISR episodes of the last half hour were counted for each broker.
 	ISRSteps map[int32][]time.Time `json:"isr_steps,omitempty"`
@@ -95,8 +95,6 @@ type SavedHistory struct {
 	// StuckChecksums identifies the replicas that StuckSince refers to, with their leaders and throttles. A broker can have
 	// thousands of them.
 	StuckChecksums map[int32]uint32 `json:"stuck_checksums,omitempty"`
-	// Software is only set in the state of 0.5.0 and earlier.
-	Software map[int32]string `json:"software,omitempty"`
 	// CatchUps contains the progress of each broker that has out-of-sync replicas.
 	CatchUps map[int32]CatchUp `json:"catch_ups,omitempty"`
 	// CatchingUp contains the brokers that have just restarted, and have not been fully in sync since.

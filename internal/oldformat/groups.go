@@ -3,6 +3,7 @@ package oldformat
 import (
 	"cmp"
 	"maps"
+	"regexp"
 	"slices"
 	"time"
 )
@@ -25,10 +26,12 @@ type period struct {
 	Length time.Duration `json:"length"`
 }
 
+// startsWithFormat recognizes a current group without splitting it, because a file can have 70,000 of them.
+var startsWithFormat = regexp.MustCompile(`^\{\s*"format"`)
+
 // convertGroup converts a consumer group of 0.1.0.
 func convertGroup(group *node) {
-	// Decoding one field is cheaper than splitting each of many thousand groups.
-	if group.as[struct{ Format int }]().Format == GroupFormat {
+	if startsWithFormat.Match(group.raw) || group.at("format") != nil {
 		return
 	}
 	group.set("format", GroupFormat)
@@ -50,7 +53,7 @@ func convertConsumedTopics(group *node) {
 		return
 	}
 	topics := group.at("topics").as[[]string]()
-	topics = slices.AppendSeq(topics, maps.Keys(group.at("expected_loss").object()))
+	topics = slices.AppendSeq(topics, maps.Keys(group.at("expected_loss").byKey()))
 	slices.Sort(topics)
 	if group.at("expected").isTrue() && len(topics) > 0 {
 		group.set("consumed", slices.Compact(topics))

@@ -22,6 +22,9 @@ type node struct {
 	items     []*node
 }
 
+// object is a new JSON object. Its values may be nodes.
+type object map[string]any
+
 // convert applies changes to a document. It returns the same bytes if there are none.
 func convert(data []byte, change func(*node)) []byte {
 	root := &node{raw: bytes.TrimSpace(data)}
@@ -41,13 +44,13 @@ func newNode(value any) *node {
 // at returns the member at a path of keys, or nil.
 func (n *node) at(path ...string) *node {
 	for _, key := range path {
-		n = n.object()[key]
+		n = n.byKey()[key]
 	}
 	return n
 }
 
-// object returns the members of an object, except those that are null.
-func (n *node) object() map[string]*node {
+// byKey returns the members of an object, except those that are null.
+func (n *node) byKey() map[string]*node {
 	if n == nil {
 		return nil
 	}
@@ -64,6 +67,8 @@ func (n *node) list() []*node {
 	return n.items
 }
 
+func (n *node) isList() bool { return n != nil && jsontext.Value(n.raw).Kind() == '[' }
+
 // as decodes the value. What is missing or has another type is zero.
 func (n *node) as[T any]() T {
 	var value T
@@ -79,11 +84,19 @@ func (n *node) time() time.Time { return n.as[time.Time]() }
 
 // set adds or replaces a member of an object.
 func (n *node) set(key string, value any) {
-	if n.object() == nil {
+	if n.byKey() == nil {
 		return
 	}
 	n.members[key] = newNode(value)
 	n.isChanged = true
+}
+
+// ensure returns a member of an object, which it adds as an empty object if it is missing.
+func (n *node) ensure(key string) *node {
+	if n.at(key) == nil {
+		n.set(key, object{})
+	}
+	return n.at(key)
 }
 
 // take removes a member of an object, and returns it.
@@ -122,7 +135,9 @@ func (n *node) split() {
 	n.members = make(map[string]*node, len(children)/2)
 	for i := 0; i < len(children); i += 2 {
 		if value := children[i+1]; string(value.raw) != "null" {
-			n.members[children[i].text()] = value
+			// The decoder has checked the key.
+			key, _ := jsontext.AppendUnquote(nil, children[i].raw)
+			n.members[string(key)] = value
 		}
 	}
 }

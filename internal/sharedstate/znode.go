@@ -166,7 +166,6 @@ func addUntrusted(ownData, untrustedData []byte) ([]byte, error) {
 	own.expire(time.Now())
 	s.Finished = own.Finished
 	s.Ended = own.Ended
-	s.Revoked = nil
 	s.Stamps = own.Stamps
 	s.expire(time.Now())
 	s.Paused = longest(own.Paused, unlessEnded(untrusted(s.Paused), &own))

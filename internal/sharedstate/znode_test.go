@@ -151,7 +151,9 @@ func TestOpenZnodeLiftsNothing(t *testing.T) {
 	for name, tamper := range map[string]func(*fakeZnode, State){
 		"emptied": func(z *fakeZnode, _ State) { z.overwrite(State{}) },
 		"deleted": func(z *fakeZnode, _ State) { z.localData = &localData{version: -1} },
-		"revoked": func(z *fakeZnode, s State) { z.overwrite(State{Revoked: []time.Time{s.Paused.Since}}) },
+		"ended": func(z *fakeZnode, s State) {
+			z.overwrite(State{Ended: map[string]int64{idOf(s.Paused.Since): time.Now().Add(time.Hour).Unix()}})
+		},
 		"shortened": func(z *fakeZnode, s State) {
 			z.overwrite(State{Paused: &Entry{Since: s.Paused.Since, Until: time.Now().Add(time.Minute)}})
 		},

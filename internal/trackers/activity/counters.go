@@ -34,8 +34,6 @@ type Counters struct {
 	watermarks   Watermarks
 	// uncleanEpochs contains the epoch in which each recent unclean election was counted.
 	uncleanEpochs map[cluster.PartitionName]topicEpoch
-	// lostBeforeUpgrade contains the topics of a loss that 0.6.0 has saved without its partitions and replicas.
-	lostBeforeUpgrade []string
 	// electableSince is nil until a poll has read the leaders.
 	electableSince map[cluster.PartitionName]time.Time
 	// reordered contains when each partition got another preferred leader, until reorderTime has passed.
@@ -54,9 +52,6 @@ func NewCounters() *Counters {
 // Restore restores the history of an earlier process before the first Observe. After a long time
 // without polls, or if a clock was wrong, only the last copies and the digests are valid.
 func (c *Counters) Restore(saved cluster.SavedHistory, now time.Time) {
-	if saved.LastCopies == nil {
-		c.lostBeforeUpgrade = saved.DataLoss.Topics
-	}
 	if age := now.Sub(saved.At); age < 0 || age > cluster.MaxSavedAge {
 		saved = cluster.SavedHistory{LastCopies: saved.LastCopies, Digests: saved.Digests}
 	}

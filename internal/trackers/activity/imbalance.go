@@ -75,9 +75,9 @@ func (c *Counters) findElectable(s *cluster.Snapshot) (byPartition map[cluster.P
 			continue
 		}
 		since := cmp.Or(c.electableSince[name], reorderedAt)
-		// The state file has one time per broker, or in 0.7.0 and earlier, one for the cluster.
+		// The state file has one time per broker.
 		if c.electableSince == nil && slices.Contains(c.before.Electable, preferred) {
-			since = cmp.Or(c.before.ElectableSince[preferred], c.before.ImbalanceSince)
+			since = c.before.ElectableSince[preferred]
 		}
 		// A time in the future means that the clock was wrong.
 		if since.IsZero() || since.After(s.Finished) {

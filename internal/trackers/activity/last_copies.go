@@ -20,14 +20,6 @@ func (c *Counters) observeLastCopies(s *cluster.Snapshot, metadata *cluster.Topi
 	for _, loss := range h.Losses {
 		addDownReplicas(copies, s, metadata.Topic(loss.Topic), loss.Partition)
 	}
-	for _, name := range c.lostBeforeUpgrade {
-		if t := metadata.Topic(name); t != nil {
-			for i := range t.Partitions {
-				addDownReplicas(copies, s, t, t.Partitions[i].ID)
-			}
-		}
-	}
-	c.lostBeforeUpgrade = nil
 	h.LastCopies = copies
 	h.SuspectedCopies = cluster.LastCopies{}
 	for name := range c.regressions {

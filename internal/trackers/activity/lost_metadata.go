@@ -17,8 +17,6 @@ const (
 	// maxCommandGap is how old a state file may be for a command to compare the cluster with it. Commands do not write
 	// the file, so they would report a rebuilt cluster forever.
 	maxCommandGap = 24 * time.Hour
-	// acceptedMark is the value of LostMetadata.Working that all releases read as an accepted loss.
-	acceptedMark = time.Hour
 )
 
 // Fingerprint is what shows whether the cluster at some addresses is still the same. It is immutable.
@@ -53,10 +51,6 @@ func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster
 		*d = LossDetector{}
 	}
 	d.useAddresses(addresses)
-	// Earlier releases have only saved Committed.
-	if !d.isLost() {
-		d.Intact = cmp.Or(d.Intact, d.Committed)
-	}
 	hasNewID := d.ID != "" && s.ClusterID != "" && d.ID != s.ClusterID
 	switch {
 	case !hasNewID && d.showsOldCopy(s):
@@ -133,11 +127,11 @@ func (d *LossDetector) Accept(id string) {
 	d.AcceptedID = ""
 	if d.Lost != nil {
 		d.Lost = new(*d.Lost)
-		d.Lost.Working = acceptedMark
+		d.Lost.IsAccepted = true
 	}
 }
 
-func (d *LossDetector) isLost() bool { return d.Lost != nil && d.Lost.Working < acceptedMark }
+func (d *LossDetector) isLost() bool { return d.Lost != nil && !d.Lost.IsAccepted }
 
 // showsOldCopy reports whether brokers may still be serving the metadata that the controllers have lost.
 func (d *LossDetector) showsOldCopy(s *cluster.Snapshot) bool {
@@ -166,7 +160,7 @@ func (d *LossDetector) addLoss(s *cluster.Snapshot) {
 	isStillMissed := d.isLost() && !d.Lost.IsReplaced
 	if isStillMissed || hasFormerID {
 		lost = *d.Lost
-		lost.Working = 0
+		lost.IsAccepted = false
 		lost.IsReplaced = false
 	}
 	d.Lost = &lost

@@ -181,9 +181,5 @@ func (t *Tracker) Restore(restarts map[string][]cluster.Restart, saved cluster.S
 		r.registration.recent = saved.Registrations[id]
 		r.trial.isUnproven = saved.Unproven[id]
 		r.trial.first = saved.TrialStarts[id]
-		// Releases up to 0.5.0 saved no restarts.
-		if saved.CatchingUp[id] && len(r.restarts) == 0 {
-			r.restarts = []cluster.Restart{{Stopped: since, Started: since, IsSuspect: true}}
-		}
 	}
 }

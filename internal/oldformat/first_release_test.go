@@ -1,14 +1,12 @@
-package state
+package oldformat_test
 
 import (
-	"log/slog"
-	"os"
-	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/sharedstate"
@@ -36,9 +34,9 @@ func TestFirstFormat(t *testing.T) {
 			"runs": [{"cluster": "a", "overridden": ["slow"]}]
 		}
 	}`)
-	want := Cluster{
+	want := state.Cluster{
 		Brokers: activity.KnownBrokers{7: {ID: 7, Address: "b7:9092", LastSeen: at}},
-		Rebalance: Rebalance{
+		Rebalance: state.Rebalance{
 			State: sharedstate.State{
 				Version:      1,
 				LastElection: at,
@@ -75,17 +73,4 @@ func TestFirstFormatOfAlerts(t *testing.T) {
 	if len(p) != 1 || p[0].Key != cluster.GroupKey("g") || p[0].Since.Minute() != 4 || c.Problems.At.Minute() != 14 {
 		t.Errorf("problems %+v", c.Problems)
 	}
-}
-
-func readCluster(t *testing.T, content string) Cluster {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), "state.json")
-	if err := os.WriteFile(path, []byte(`{"version": 1, "clusters": {"a": `+content+`}}`), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	f, err := Read(path, slog.New(slog.DiscardHandler))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return f.Cluster("a")
 }
