@@ -30,6 +30,14 @@ func (c Cluster) isConfiguredAs(name string, cfg *config.Config) bool {
 	return slices.ContainsFunc(cfg.Clusters, func(other config.Cluster) bool { return other.Name == name && c.isOf(other) })
 }
 
+// SetAddresses records the addresses of a configuration that has taken effect. Without them, the next reload
+// could take a cluster for the new name of another one, or give its state away.
+func (f *File) SetAddresses(clusters []config.Cluster) {
+	for _, c := range clusters {
+		f.Update(c.Name, false, func(saved *Cluster) { saved.Addresses = c.Addresses() })
+	}
+}
+
 // Rename says that the state of a configured cluster is saved under another name.
 type Rename struct {
 	From string
