@@ -249,3 +249,29 @@ func TestPauseSurvivesChangeThatIsUndone(t *testing.T) {
 		s.stop()
 	}
 }
+
+// A server that has stopped may have been this one with another port. One that is running keeps its pause to itself.
+func TestLaterPauseIsOnlyTakenFromStoppedServer(t *testing.T) {
+	for isRunning, want := range map[bool]string{false: "k1", true: ""} {
+		dir := t.TempDir()
+		startServer(t, dir, ":9308 a=k1").stop()
+		yesterday := time.Now().Add(-24 * time.Hour)
+		must(t, os.Chtimes(filepath.Join(dir, defaultName), yesterday, yesterday))
+		// While the first server is running, the second one needs a file of its own.
+		lock, err := lockFile(filepath.Join(dir, defaultName))
+		must(t, err)
+		other := startServer(t, dir, ":9309 a=k1").mark()
+		must(t, other.Flush())
+		must(t, lock.Close())
+		if isRunning {
+			defer other.stop()
+		} else {
+			other.stop()
+		}
+		s := startServer(t, dir, ":9308 a=k1")
+		if pause, _ := s.marks("a"); pause != want {
+			t.Errorf("the other server is running: %t; got the pause %q, want %q", isRunning, pause, want)
+		}
+		s.stop()
+	}
+}

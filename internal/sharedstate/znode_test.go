@@ -196,6 +196,19 @@ func TestUnknownACLChangesNothing(t *testing.T) {
 	}
 }
 
+// A command uses this to tell that the instances will not trust its change.
+func TestOpenZnodeIsReported(t *testing.T) {
+	for name, z := range map[string]*fakeZnode{"open": newOpenZnode(), "protected": newZnode()} {
+		m := NewManager(NewZooKeeperStore(z, State{}, nil), nil, nil)
+		if _, err := m.Refresh(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if got := m.OpenZnode(); got != z.open {
+			t.Errorf("%s: got %v, want %v", name, got, z.open)
+		}
+	}
+}
+
 func TestLoginProtectsOpenZnode(t *testing.T) {
 	z := newOpenZnode()
 	startOnZnode(t, z, State{}).order()
