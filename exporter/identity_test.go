@@ -9,7 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
 
-// Scripts for 0.10.0 stop a rolling restart if a command prints "not shared".
+// Scripts stop a rolling restart if a command prints "not shared".
 func TestOnlyFailedSharingIsCalledNotShared(t *testing.T) {
 	for _, c := range []struct {
 		err        error

@@ -103,6 +103,7 @@ func TestDebianPackage(t *testing.T) {
 		}
 	}
 	run(t, filepath.Join(root, "usr/bin/evenkeel"), "config-check", filepath.Join(root, "etc/evenkeel/evenkeel.yml"))
+	checkShippedRules(t, root+"/usr/share/evenkeel")
 
 	// Only purge removes what is not part of the package.
 	const mine = "clusters: [{name: mine, kafka: {brokers: [k:1]}}]\n"

@@ -58,6 +58,6 @@ alerts: {overrides: {KafkaBrokerDown: {for: 5m}}}
 	}
 	const want = "182d131fb0fabf6c743462ee6fda42d0e4332b0d2b1908e4f5212b917b3e4144"
 	if got := cfg.Clusters[0].Digest(); got != want {
-		t.Errorf("got %s, want %s as in 0.10.0, whose commands compare it", got, want)
+		t.Errorf("got %s, want %s as in the last release, whose commands compare it", got, want)
 	}
 }
