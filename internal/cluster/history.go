@@ -2,14 +2,33 @@ package cluster
 
 import "time"
 
-// History contains the counters and times of a cluster that span several snapshots.
+// History contains the counters and times of a cluster that span several snapshots. Each part comes from one tracker.
 // The counters start when the process starts.
 type History struct {
-	SavedHistory
+	Activity
+	NodeHistory
+	Progress
+	ReplicaHistory
+}
+
+// SavedHistory is the part of a history that the state file contains, because problems depend on it. It is immutable.
+type SavedHistory struct {
+	SavedActivity
+	SavedNodes
+	SavedProgress
+	SavedReplicas
+}
+
+// Saved returns what the state file contains.
+func (h *History) Saved() SavedHistory {
+	return SavedHistory{h.SavedActivity, h.SavedNodes, h.SavedProgress, h.SavedReplicas}
+}
+
+// Activity is what has happened to leaders, logs and servers.
+type Activity struct {
+	SavedActivity
 
 	Polls             map[Trigger]int
-	ISRShrinks        map[int32]int // by broker
-	ISRExpands        map[int32]int // by broker
 	Elections         int
 	UncleanElections  int
 	ControllerChanges int
@@ -21,18 +40,98 @@ type History struct {
 	Takeovers map[int32]time.Time
 	// SuspectedCopies is like LastCopies, for the truncations that the next poll has to confirm.
 	SuspectedCopies LastCopies
-	// Stalls counts for each follower the episodes in which it has held back the high watermarks of a leader.
-	Stalls map[int32]int
-	// NewStalls contains the links that the last poll has added to Stalls, sorted.
-	NewStalls []Link
 	// Imbalanced is how many partitions an election would give back to their preferred leader, or 0 if
 	// Electable is empty. Partitions that are excluded from elections do not count.
 	Imbalanced int
 	// CurrentLeaders are the brokers that lead the Imbalanced partitions, and PreferredLeaders are those that should.
 	// Both are sorted, and empty if the last poll could not read the ISRs.
 	CurrentLeaders, PreferredLeaders []int32
+}
+
+// SavedActivity is the part of [Activity] that survives a restart.
+type SavedActivity struct {
+	// At is the end of the last poll. It does not go back with the clock: until the clock reaches it
+	// again, the other times may lie in the future.
+	At             time.Time            `json:"at"`
+	SlowSince      map[string]time.Time `json:"slow_since,omitempty"`     // by ZooKeeper server: when its queue became long
+	ImbalanceSince time.Time            `json:"imbalance_since,omitzero"` // zero if leadership is balanced or this is unknown
+	DataLoss       DataLoss             `json:"data_loss,omitzero"`
+	// LastCopies outlasts DataLossPeriod and MaxSavedAge. An entry ends when its replicas return or are removed.
+	// An empty map is saved too, because a missing one marks the format of 0.6.0.
+	LastCopies LastCopies `json:"last_copies,omitzero"`
+	// Electable contains the imbalanced brokers, sorted. An election would give each over 10% of its preferred partitions.
+	Electable []int32 `json:"electable,omitempty"`
+	// ElectableSince contains for each of these brokers since when that many partitions have each been electable.
+	ElectableSince map[int32]time.Time `json:"electable_since,omitempty"`
+	Responses      map[int32]Responses `json:"responses,omitempty"`
+	// BuiltInResponses ignores an override for the threshold of KafkaBrokerSlow. It is nil if there is none.
+	BuiltInResponses map[int32]Responses `json:"built_in_responses,omitempty"`
+	// Terms contains the recent terms of ElectedController and ElectedZooKeeper, the current one last.
+	Terms map[string][]Term `json:"terms,omitempty"`
+	// Fsyncs follows how long each ZooKeeper server takes to sync its transaction log.
+	Fsyncs map[string]CounterStreak `json:"fsyncs,omitempty"`
+	// Rejections follows the connections that each ZooKeeper server rejects.
+	Rejections map[string]CounterStreak `json:"rejections,omitempty"`
+	// Znodes follows whether each ZooKeeper server has as many znodes as the others.
+	Znodes map[string]CounterStreak `json:"znodes,omitempty"`
+	// Digests follows whether the digest of each ZooKeeper server's data matches that of the others. It outlasts
+	// MaxSavedAge, because an idle ensemble would not show the difference again.
+	Digests map[string]CounterStreak `json:"digests,omitempty"`
+}
+
+// NodeHistory is when the brokers have registered, and how far they have proved themselves since.
+type NodeHistory struct {
+	SavedNodes
+
+	// Leadership contains how far each broker has proved that it can lead.
+	Leadership map[int32]Leadership
+}
+
+// SavedNodes is the part of [NodeHistory] that survives a restart.
+type SavedNodes struct {
+	// RegisteredSince contains when the brokers registered. Without ZooKeeper, it is the end of the
+	// first poll that found them registered. It is zero for a broker that is no longer registered.
+	RegisteredSince map[int32]time.Time   `json:"registered_since,omitempty"`
+	Registrations   map[int32][]time.Time `json:"registrations,omitempty"` // by broker: when it registered again in the last hour
+	// CatchingUp contains the brokers that have just restarted, and have not been fully in sync since.
+	CatchingUp map[int32]bool `json:"catching_up,omitempty"`
+	// Unproven contains the brokers that a poll found untried, and that have not proved since that they can lead. It
+	// lacks those that evenkeel has merely not watched for long enough.
+	Unproven map[int32]bool `json:"unproven,omitempty"`
+	// TrialStarts contains the partition of each broker on trial, so that a restart does not prolong the MaxTrialPeriod.
+	TrialStarts map[int32]PartitionTerm `json:"trial_starts,omitempty"`
+	// Leading contains one partition for each broker that has no session in ZooKeeper. The broker has not restarted as
+	// long as it leads the partition in the same epoch.
+	Leading map[int32]PartitionTerm `json:"leading,omitempty"`
+}
+
+// Progress is whether the followers that are out of sync are advancing.
+type Progress struct {
+	SavedProgress
+
 	// WorkingLinks contains the lagging links that have replicated other partitions, and when they were last seen to.
 	WorkingLinks map[Link]time.Time
+}
+
+// SavedProgress is the part of [Progress] that survives a restart.
+type SavedProgress struct {
+	// StuckSince contains since when the out-of-sync replicas of a broker have made no progress.
+	StuckSince map[int32]time.Time `json:"stuck_since,omitempty"`
+	// StuckChecksums identifies the replicas that StuckSince refers to, with their leaders and throttles. A broker can have
+	// thousands of them.
+	StuckChecksums map[int32]uint32 `json:"stuck_checksums,omitempty"`
+}
+
+// ReplicaHistory is what has happened to the ISRs, and who is to blame.
+type ReplicaHistory struct {
+	SavedReplicas
+
+	ISRShrinks map[int32]int // by broker
+	ISRExpands map[int32]int // by broker
+	// Stalls counts for each follower the episodes in which it has held back the high watermarks of a leader.
+	Stalls map[int32]int
+	// NewStalls contains the links that the last poll has added to Stalls, sorted.
+	NewStalls []Link
 	// IsLeaderBlamed says whether the present lag of a link counts for its leader.
 	IsLeaderBlamed map[Link]bool
 	// BrokenLinks have replicated nothing for the built-in delay of KafkaUnderReplicated, and neither broker alone is
@@ -45,8 +144,16 @@ type History struct {
 	StableSince map[int32]time.Time
 	// Joined contains the replicas that have joined an ISR within the settle period.
 	Joined map[Replica]time.Time
-	// Leadership contains how far each broker has proved that it can lead.
-	Leadership map[int32]Leadership
+}
+
+// SavedReplicas is the part of [ReplicaHistory] that survives a restart.
+type SavedReplicas struct {
+	// ISRSteps contains when the ISR episodes of the last half hour were counted for each broker.
+	ISRSteps map[int32][]time.Time `json:"isr_steps,omitempty"`
+	// ISREpisodes contains the latest episode of each link within half an hour, sorted by link.
+	ISREpisodes []ISREpisode `json:"isr_episodes,omitempty"`
+	// CatchUps contains the progress of each broker that has out-of-sync replicas.
+	CatchUps map[int32]CatchUp `json:"catch_ups,omitempty"`
 }
 
 // DataLossPeriod is how long a loss of messages stays a problem.
@@ -64,63 +171,6 @@ type DataLoss struct {
 type FaultKey struct {
 	Source Source
 	Reason string
-}
-
-// SavedHistory is the part of a history that the state file contains, because problems depend on
-// it. It is immutable.
-type SavedHistory struct {
-	// At is the end of the last poll. It does not go back with the clock: until the clock reaches it
-	// again, the other times may lie in the future.
-	At time.Time `json:"at"`
-	// RegisteredSince contains when the brokers registered. Without ZooKeeper, it is the end of the
-	// first poll that found them registered. It is zero for a broker that is no longer registered.
-	RegisteredSince map[int32]time.Time   `json:"registered_since,omitempty"`
-	Registrations   map[int32][]time.Time `json:"registrations,omitempty"`  // by broker: when it registered again in the last hour
-	SlowSince       map[string]time.Time  `json:"slow_since,omitempty"`     // by ZooKeeper server: when its queue became long
-	ImbalanceSince  time.Time             `json:"imbalance_since,omitzero"` // zero if leadership is balanced or this is unknown
-	DataLoss        DataLoss              `json:"data_loss,omitzero"`
-	// LastCopies outlasts DataLossPeriod and MaxSavedAge. An entry ends when its replicas return or are removed.
-	// An empty map is saved too, because a missing one marks the format of 0.6.0.
-	LastCopies LastCopies `json:"last_copies,omitzero"`
-	// ISRSteps contains when the ISR episodes of the last half hour were counted for each broker.
-	ISRSteps map[int32][]time.Time `json:"isr_steps,omitempty"`
-	// ISREpisodes contains the latest episode of each link within half an hour, sorted by link.
-	ISREpisodes []ISREpisode `json:"isr_episodes,omitempty"`
-	// Electable contains the imbalanced brokers, sorted. An election would give each over 10% of its preferred partitions.
-	Electable []int32 `json:"electable,omitempty"`
-	// ElectableSince contains for each of these brokers since when that many partitions have each been electable.
-	ElectableSince map[int32]time.Time `json:"electable_since,omitempty"`
-	// StuckSince contains since when the out-of-sync replicas of a broker have made no progress.
-	StuckSince map[int32]time.Time `json:"stuck_since,omitempty"`
-	// StuckChecksums identifies the replicas that StuckSince refers to, with their leaders and throttles. A broker can have
-	// thousands of them.
-	StuckChecksums map[int32]uint32 `json:"stuck_checksums,omitempty"`
-	// CatchUps contains the progress of each broker that has out-of-sync replicas.
-	CatchUps map[int32]CatchUp `json:"catch_ups,omitempty"`
-	// CatchingUp contains the brokers that have just restarted, and have not been fully in sync since.
-	CatchingUp map[int32]bool      `json:"catching_up,omitempty"`
-	Responses  map[int32]Responses `json:"responses,omitempty"`
-	// BuiltInResponses ignores an override for the threshold of KafkaBrokerSlow. It is nil if there is none.
-	BuiltInResponses map[int32]Responses `json:"built_in_responses,omitempty"`
-	// Unproven contains the brokers that a poll found untried, and that have not proved since that they can lead. It
-	// lacks those that evenkeel has merely not watched for long enough.
-	Unproven map[int32]bool `json:"unproven,omitempty"`
-	// TrialStarts contains the partition of each broker on trial, so that a restart does not prolong the MaxTrialPeriod.
-	TrialStarts map[int32]PartitionTerm `json:"trial_starts,omitempty"`
-	// Leading contains one partition for each broker that has no session in ZooKeeper. The broker has not restarted as
-	// long as it leads the partition in the same epoch.
-	Leading map[int32]PartitionTerm `json:"leading,omitempty"`
-	// Terms contains the recent terms of ElectedController and ElectedZooKeeper, the current one last.
-	Terms map[string][]Term `json:"terms,omitempty"`
-	// Fsyncs follows how long each ZooKeeper server takes to sync its transaction log.
-	Fsyncs map[string]CounterStreak `json:"fsyncs,omitempty"`
-	// Rejections follows the connections that each ZooKeeper server rejects.
-	Rejections map[string]CounterStreak `json:"rejections,omitempty"`
-	// Znodes follows whether each ZooKeeper server has as many znodes as the others.
-	Znodes map[string]CounterStreak `json:"znodes,omitempty"`
-	// Digests follows whether the digest of each ZooKeeper server's data matches that of the others. It outlasts
-	// MaxSavedAge, because an idle ensemble would not show the difference again.
-	Digests map[string]CounterStreak `json:"digests,omitempty"`
 }
 
 // The roles that servers are elected to.
@@ -193,7 +243,7 @@ type Responses struct {
 }
 
 // ResponsesByBuiltInThreshold returns the response times as the built-in threshold of KafkaBrokerSlow counts them.
-func (h *History) ResponsesByBuiltInThreshold() map[int32]Responses {
+func (h *Activity) ResponsesByBuiltInThreshold() map[int32]Responses {
 	if h.BuiltInResponses != nil {
 		return h.BuiltInResponses
 	}

@@ -61,7 +61,7 @@ const (
 	KindFault ProblemKind = "fault"
 )
 
-// KindElections is the kind of problem whose subject is a key of [SavedHistory.Terms].
+// KindElections is the kind of problem whose subject is a key of [SavedActivity.Terms].
 const KindElections ProblemKind = "elections"
 
 // KindRisk is the kind of the findings in [Snapshot.Risks]. Their subject is a [RiskKind].

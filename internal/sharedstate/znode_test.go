@@ -89,7 +89,7 @@ func (s *znodeServer) want(restricting, muting int) {
 	s.t.Helper()
 	state, err := s.Refresh(s.t.Context())
 	snapshot := &cluster.Snapshot{Finished: time.Now()}
-	AddPlannedWork(snapshot, state)
+	snapshot.PlannedWork = PlannedWork(state, snapshot.Finished)
 	mutes := len(snapshot.Maintenance)
 	if !snapshot.PausedUntil.IsZero() {
 		mutes++

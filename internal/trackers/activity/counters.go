@@ -18,8 +18,8 @@ type Counters struct {
 	// Interval is the poll interval.
 	Interval time.Duration
 
-	// before is the history of the last snapshot. It must not be changed.
-	before      cluster.History
+	// before is the activity of the last snapshot. It must not be changed.
+	before      cluster.Activity
 	modes       map[string]cluster.ServerMode           // last serving mode of each server
 	controller  cluster.Controller                      // last known active controller
 	ends        *cluster.TopicMetadata                  // last metadata that was read
@@ -55,22 +55,22 @@ func (c *Counters) Restore(saved cluster.SavedHistory, now time.Time) {
 	if age := now.Sub(saved.At); age < 0 || age > cluster.MaxSavedAge {
 		saved = cluster.SavedHistory{LastCopies: saved.LastCopies, Digests: saved.Digests}
 	}
-	c.before.SavedHistory = saved
+	c.before.SavedActivity = saved.SavedActivity
 	c.electableSince = nil
 }
 
-// Observe adds its part to the history of a snapshot, which must not have been published yet.
-func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) {
-	h := &next.History
-	c.observePoll(next)
-	c.observeModes(next)
-	c.observeController(next)
-	c.observeImbalance(next)
+// Observe returns the activity up to a snapshot. It also adds the write rates to its partitions.
+func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) cluster.Activity {
+	h := &cluster.Activity{}
+	c.observePoll(h, &next.Observed)
+	c.observeModes(h, next.Ensemble)
+	c.observeController(h, next)
+	c.observeImbalance(h, next)
 	c.observeRates(next)
 	h.Elections = c.before.Elections + changes.Elections
 	h.Takeovers = followTakeovers(c.before.Takeovers, next, changes)
-	c.observeLosses(next, changes.Losses)
-	observeResponses(&c.before, next, c.SlowResponse)
+	c.observeLosses(h, next, changes.Losses)
+	c.observeResponses(h, next)
 	h.Terms = followTerms(c.before.Terms, next)
 	h.SlowSince = followQueues(c.before.SlowSince, next, c.SlowQueue)
 	h.Fsyncs = followStreaks(c.before.Fsyncs, next, sampleFsyncs)
@@ -78,6 +78,7 @@ func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) {
 	h.Znodes = followZnodes(c.before.Znodes, next)
 	h.Digests = followDigests(c.before.Digests, next)
 	c.before = *h
+	return *h
 }
 
 // followTakeovers returns when each broker of a snapshot last took over a partition.
@@ -94,8 +95,7 @@ func followTakeovers(before map[int32]time.Time, next *cluster.Snapshot, changes
 	return all
 }
 
-func (c *Counters) observePoll(next *cluster.Snapshot) {
-	h := &next.History
+func (c *Counters) observePoll(h *cluster.Activity, next *cluster.Observed) {
 	// Round drops the monotonic clock.
 	h.At = next.Finished.Round(0)
 	if h.At.Before(c.before.At) {
@@ -116,14 +116,14 @@ func (c *Counters) observePoll(next *cluster.Snapshot) {
 
 // observeModes counts changes between serving modes. A server that was down and
 // returns in the same mode does not count.
-func (c *Counters) observeModes(next *cluster.Snapshot) {
-	next.History.ModeChanges = cloneCounts(c.before.ModeChanges)
-	if next.Ensemble == nil {
+func (c *Counters) observeModes(h *cluster.Activity, e *cluster.Ensemble) {
+	h.ModeChanges = cloneCounts(c.before.ModeChanges)
+	if e == nil {
 		return
 	}
-	for i := range next.Ensemble.Servers {
-		s := &next.Ensemble.Servers[i]
-		next.History.ModeChanges[s.Name] += 0 // creates the counter
+	for i := range e.Servers {
+		s := &e.Servers[i]
+		h.ModeChanges[s.Name] += 0 // creates the counter
 		if s.Mode == cluster.ModeShared {
 			delete(c.modes, s.Name) // the modes of different servers
 			continue
@@ -132,21 +132,21 @@ func (c *Counters) observeModes(next *cluster.Snapshot) {
 			continue
 		}
 		if last, ok := c.modes[s.Name]; ok && last != s.Mode {
-			next.History.ModeChanges[s.Name]++
+			h.ModeChanges[s.Name]++
 		}
 		c.modes[s.Name] = s.Mode
 	}
 }
 
 // observeController counts changes of the controller. A broker that is elected again counts as well.
-func (c *Counters) observeController(next *cluster.Snapshot) {
-	next.History.ControllerChanges = c.before.ControllerChanges
+func (c *Counters) observeController(h *cluster.Activity, next *cluster.Snapshot) {
+	h.ControllerChanges = c.before.ControllerChanges
 	active := activeController(next)
 	if !active.Exists || !active.Named {
 		return
 	}
 	if c.controller.Exists && isAnotherTerm(c.controller, active) {
-		next.History.ControllerChanges++
+		h.ControllerChanges++
 	}
 	c.controller = active
 }

@@ -18,8 +18,7 @@ const imbalanceThreshold = 0.10
 const reorderTime = 15 * time.Second
 
 // observeImbalance updates which brokers are imbalanced, and since when. It changes nothing if that is unknown.
-func (c *Counters) observeImbalance(s *cluster.Snapshot) {
-	h := &s.History
+func (c *Counters) observeImbalance(h *cluster.Activity, s *cluster.Snapshot) {
 	h.ImbalanceSince = c.before.ImbalanceSince
 	if !cluster.KnowsISRs(s) {
 		h.Imbalanced = c.before.Imbalanced

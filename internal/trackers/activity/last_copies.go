@@ -7,8 +7,7 @@ import (
 )
 
 // observeLastCopies remembers the replicas that are down during a loss until they return, however long that takes.
-func (c *Counters) observeLastCopies(s *cluster.Snapshot, metadata *cluster.TopicMetadata) {
-	h := &s.History
+func (c *Counters) observeLastCopies(h *cluster.Activity, s *cluster.Snapshot, metadata *cluster.TopicMetadata) {
 	copies := cluster.LastCopies{}
 	for broker, topics := range c.before.LastCopies {
 		for _, topic := range topics {

@@ -21,7 +21,7 @@ type Leaderless struct {
 
 // FollowLeaderless returns the partitions that have no leader now. It adds the unclean elections of those that had none
 // before to the changes, unless the last two snapshots have shown them already.
-func FollowLeaderless(s *cluster.Snapshot, before []Leaderless, changes *Changes) []Leaderless {
+func FollowLeaderless(s *cluster.Observed, before []Leaderless, changes *Changes) []Leaderless {
 	metadata, ok := s.Metadata.Get()
 	if !ok || s.ZooKeeper.IsUnread {
 		return before

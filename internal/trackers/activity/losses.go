@@ -27,8 +27,7 @@ func nameOfLoss(l cluster.Loss) cluster.PartitionName {
 }
 
 // observeLosses counts truncated logs and unclean elections. Elections are those that the metadata proves unclean.
-func (c *Counters) observeLosses(s *cluster.Snapshot, elections []cluster.Loss) {
-	h := &s.History
+func (c *Counters) observeLosses(h *cluster.Activity, s *cluster.Snapshot, elections []cluster.Loss) {
 	h.DataLoss = c.before.DataLoss
 	h.UncleanElections = c.before.UncleanElections
 	h.Truncations = cloneCounts(c.before.Truncations)
@@ -63,12 +62,12 @@ func (c *Counters) observeLosses(s *cluster.Snapshot, elections []cluster.Loss) 
 	if len(h.Losses) > 0 {
 		h.DataLoss = addDataLoss(h.DataLoss, s.Finished, h.Losses, messages)
 	}
-	c.observeLastCopies(s, metadata)
+	c.observeLastCopies(h, s, metadata)
 }
 
 // countUnclean counts an unclean election that took place after an epoch, and reports whether it is new. The metadata
 // and the log can show the same election in different polls.
-func (c *Counters) countUnclean(h *cluster.History, metadata *cluster.TopicMetadata, loss cluster.Loss, after int32) bool {
+func (c *Counters) countUnclean(h *cluster.Activity, metadata *cluster.TopicMetadata, loss cluster.Loss, after int32) bool {
 	t := metadata.Topic(loss.Topic)
 	p := t.Partition(loss.Partition)
 	if last, found := c.uncleanEpochs[nameOfLoss(loss)]; found && last.epoch > after && t.HasIdentity(last.identity) {

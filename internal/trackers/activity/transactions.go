@@ -47,7 +47,7 @@ func NewTransactions(saved []cluster.OpenTransaction) *Transactions {
 }
 
 // Observe returns what is known after a poll. The scan is nil if the poll has made none.
-func (t *Transactions) Observe(s *cluster.Snapshot, scan *TransactionScan) cluster.Transactions {
+func (t *Transactions) Observe(s *cluster.Observed, scan *TransactionScan) cluster.Transactions {
 	if scan != nil {
 		t.add(s, scan)
 	}
@@ -57,7 +57,7 @@ func (t *Transactions) Observe(s *cluster.Snapshot, scan *TransactionScan) clust
 	return t.last
 }
 
-func (t *Transactions) add(s *cluster.Snapshot, scan *TransactionScan) {
+func (t *Transactions) add(s *cluster.Observed, scan *TransactionScan) {
 	metadata, _ := s.Metadata.Get()
 	all := make(map[cluster.PartitionName]cluster.OpenTransaction, len(scan.Open))
 	for _, name := range scan.Unread {

@@ -8,7 +8,7 @@ import (
 
 // KeepUnhealthy gives partitions whose entries are unreadable their last known state if they were not
 // healthy: a damaged entry must not end a problem. Before is the last snapshot with metadata.
-func KeepUnhealthy(s, before *cluster.Snapshot) {
+func KeepUnhealthy(s, before *cluster.Observed) {
 	metadata, read := s.Metadata.Get()
 	if !read {
 		return

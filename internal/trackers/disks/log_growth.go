@@ -201,7 +201,7 @@ func grownSizes(now time.Time, bytes int64, period time.Duration) logSizes {
 }
 
 // TopicLogs returns what a snapshot says about the logs of topics on a broker.
-func TopicLogs(s *cluster.Snapshot, broker int32) func(topic string) TopicLog {
+func TopicLogs(s *cluster.Observed, broker int32) func(topic string) TopicLog {
 	metadata, _ := s.Metadata.Get()
 	return func(topic string) TopicLog {
 		t := metadata.Topic(topic)

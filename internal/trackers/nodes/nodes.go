@@ -1,5 +1,5 @@
 // Package nodes decides when a broker, KRaft controller or ZooKeeper server has stopped, started, caught up and proved
-// that it can lead. It keeps one record per node, and adds views of the records to each snapshot for everybody else.
+// that it can lead. It keeps one record per node, and returns views of the records for each snapshot.
 package nodes
 
 import (
@@ -76,10 +76,32 @@ func (t *Tracker) record(name string) *record {
 
 func (t *Tracker) broker(id int32) *record { return t.record(cluster.NodeName(id)) }
 
-// Update adds a poll to the records, adds their views to its snapshot, and marks the maintenance that has ended. It
-// returns events for the restarts in which no poll has found the node down.
-func (t *Tracker) Update(s *cluster.Snapshot) (events []cluster.Event) {
+// Result contains the views of the records after a poll.
+type Result struct {
+	History  cluster.NodeHistory
+	Restarts map[string][]cluster.Restart
+	Starts   map[string]time.Time
+	// Maintenance is that of the snapshot, with marks on what has ended.
+	Maintenance []cluster.Announcement
+	// Events are for the restarts in which no poll has found the node down.
+	Events []cluster.Event
+}
+
+// AddTo completes the snapshot of the poll. The next update depends on that.
+func (r *Result) AddTo(s *cluster.Snapshot) {
+	s.History.NodeHistory = r.History
+	s.Restarts = r.Restarts
+	s.Starts = r.Starts
+	s.Maintenance = r.Maintenance
+}
+
+// Update adds a poll to the records.
+func (t *Tracker) Update(poll *cluster.Snapshot) *Result {
+	// Later steps read the views of earlier ones through the functions of package cluster, so these go to a copy.
+	s := new(*poll)
+	s.Maintenance = slices.Clone(poll.Maintenance)
 	t.expire(s)
+	var events []cluster.Event
 	roles := [][]observation{t.observeBrokers(s), t.observeControllers(s), t.observeServers(s)}
 	closeRoll(t.formerNodes(slices.Concat(roles...)), s.Finished)
 	for _, peers := range roles {
@@ -99,14 +121,13 @@ func (t *Tracker) Update(s *cluster.Snapshot) (events []cluster.Event) {
 	t.addRestartViews(s)
 	t.followTrials(s)
 
-	isFirstPoll := t.previous == nil
-	t.previous = s
-	t.hasRecentPoll = true
 	// An earlier process may have reported the same.
-	if isFirstPoll {
-		return nil
+	if t.previous == nil {
+		events = nil
 	}
-	return events
+	t.previous = poll
+	t.hasRecentPoll = true
+	return &Result{History: s.History.NodeHistory, Restarts: s.Restarts, Starts: s.Starts, Maintenance: s.Maintenance, Events: events}
 }
 
 // expire drops what is too old to matter, or what a wrong clock has recorded. It leaves the records with slices that no

@@ -18,7 +18,7 @@ const (
 // isrEpisodes adds the stalls and shrinks of one poll to a history. An episode lasts from when a follower falls behind
 // a leader until it has recovered, and counts for one of the two.
 type isrEpisodes struct {
-	history  *cluster.History
+	history  *cluster.ReplicaHistory
 	snapshot *cluster.Snapshot
 	changes  Changes
 	latest   map[cluster.Link]cluster.ISREpisode
@@ -26,8 +26,7 @@ type isrEpisodes struct {
 	counted map[int32]time.Time
 }
 
-func observeISREpisodes(before *cluster.History, s *cluster.Snapshot, changes Changes) {
-	h := &s.History
+func observeISREpisodes(h, before *cluster.ReplicaHistory, s *cluster.Snapshot, changes Changes) {
 	h.ISRSteps = after(before.ISRSteps, s.Finished.Add(-isrPeriod))
 	h.Stalls = map[int32]int{}
 	maps.Copy(h.Stalls, before.Stalls)

@@ -15,9 +15,9 @@ func StableFor(s *cluster.Snapshot, r cluster.Replica) time.Duration {
 
 // stableBrokers returns when each broker was last down, started, or was to blame for a stall or an ISR shrink. A start
 // counts from the poll that finds it, because ZooKeeper's clock may be wrong.
-func stableBrokers(previous, s *cluster.Snapshot) map[int32]time.Time {
+func stableBrokers(h *cluster.ReplicaHistory, previous, s *cluster.Snapshot) map[int32]time.Time {
 	blamed := map[int32][]time.Time{}
-	for _, e := range s.History.ISREpisodes {
+	for _, e := range h.ISREpisodes {
 		blamed[e.Broker] = append(blamed[e.Broker], e.Last)
 	}
 	stable := map[int32]time.Time{}
@@ -37,7 +37,7 @@ func stableBrokers(previous, s *cluster.Snapshot) map[int32]time.Time {
 		default:
 			times = append(times, s.Finished)
 		}
-		last := slices.MaxFunc(slices.Concat(times, blamed[id], s.History.ISRSteps[id]), time.Time.Compare)
+		last := slices.MaxFunc(slices.Concat(times, blamed[id], h.ISRSteps[id]), time.Time.Compare)
 		stable[id] = slices.MinFunc([]time.Time{s.Finished, last}, time.Time.Compare)
 	}
 	return stable
