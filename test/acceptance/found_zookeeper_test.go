@@ -59,7 +59,10 @@ func TestQuorumFound_Story(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
 		ctx := t.Context()
-		c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Chroot: "/kafka", Proxies: true, Properties: map[string]string{"replica.lag.time.max.ms": "4000"}})
+		c := testbed.StartT(t, testbed.Spec{
+			Kafka: kafka, Chroot: "/kafka", Proxies: true,
+			Properties: map[string]string{"inter.broker.listener.name": "PROXY", "replica.lag.time.max.ms": "4000"},
+		})
 		must(t, c.CreateTopic(ctx, "test", assignment))
 		must(t, c.Produce(ctx, "test", 0, 10))
 		must(t, c.CommitOffset(ctx, "story", "test", 0, 10))
