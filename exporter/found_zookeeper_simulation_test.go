@@ -158,6 +158,19 @@ func TestFoundZooKeeperBeginsToRequireALogin(t *testing.T) {
 	})
 }
 
+func TestFoundZooKeeperDeniesItsTopics(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newFound(t)
+		o.Failures[simulation.TopicZnodes] = simulation.Failure{Err: zk.ErrNoAuth}
+		if s := o.runCheck(); !s.IsStatusKnown() || !errors.Is(s.UnseenZooKeeper.Obstacle, zk.ErrNoAuth) {
+			t.Errorf("a command got %v", s.Problems)
+		}
+		o.watch(config.Shard{}, "")
+		o.wantAlerts(20 * time.Minute)
+		o.wantHealthy("without a login")
+	})
+}
+
 func TestHiddenNoteTurnsOffTheSearch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := newFound(t)

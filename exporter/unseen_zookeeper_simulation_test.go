@@ -84,7 +84,7 @@ func (o *oneFlag) loseRequest() {
 	o.wantAlerts(10 * time.Minute)
 	o.stop()
 	o.watch(config.Shard{}, "")
-	time.Sleep(5 * time.Hour)
+	time.Sleep(time.Hour)
 	o.wantBlockedThreads(1)
 	o.wantAlerts(time.Minute)
 	if s := o.snapshot(); s.Problem(unreadConfigsNote) == nil || cluster.ControllerDoubt(s) == "" || !s.Summary.StatesKnown {

@@ -304,28 +304,30 @@ func TestCommandsSpareUnseenZooKeeper(t *testing.T) {
 	}
 }
 
-func TestCheckFindsRejectedWritesWithUnseenZooKeeper(t *testing.T) {
+func TestCheckSaysThatItHasNotReadMinISR(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := newOneFlag(t, "3.9")
-		o.change(func() {
-			o.Topics["orders"].InheritsMinISR = false
-			o.Topics["orders"].MinISR = 3
-			o.Brokers[2].Lags = true
-		})
+		o.change(func() { o.Brokers[2].Lags = true })
 		time.Sleep(time.Minute)
 		o.change(func() {})
-		if s := o.runCheck(); s.Summary.UnderMinISR == 0 {
-			t.Errorf("got %v", s.Problems)
-		}
-
-		// Now the servers refuse connections, instead of a firewall that drops them.
-		o.IsZooKeeperOutOfReach = false
 		o.setZooKeeper(false)
 		if s := o.runCheck(); s.Problem(unreadConfigsNote) == nil {
 			t.Errorf("got %v", s.Problems)
 		}
 		o.wantBlockedThreads(0)
 	})
+}
+
+// Elections of these releases are znodes, and evenkeel does not write to servers that it has only found.
+func TestNoElectionThroughFoundZooKeeper(t *testing.T) {
+	for release, want := range map[string]bool{"2.1": true, "2.4": false} {
+		for _, isFound := range []bool{true, false} {
+			s := &cluster.Snapshot{Release: release, Ensemble: &cluster.Ensemble{IsFound: isFound}}
+			if got := cluster.ElectsThroughFoundZooKeeper(s); got != (want && isFound) {
+				t.Errorf("release %s, found %t: got %t", release, isFound, got)
+			}
+		}
+	}
 }
 
 // A script that repeats the restart check until it says yes must not use up the threads.

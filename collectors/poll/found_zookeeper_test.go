@@ -225,6 +225,16 @@ func TestUnconfirmedEnsembleReturnsAsForeign(t *testing.T) {
 	})
 }
 
+func TestSearchEndsWithTheMigration(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newListedServers(t, "a:1", cluster.FoundZooKeeper{}, map[string]any{"a:1": errServerRefused})
+		l.wantMonitored(0, "")
+		l.f.identity.Mode = cluster.ModeKRaft
+		l.wantMonitored(time.Minute, "")
+		clustertest.Equal(t, "servers to try", len(l.search.unproven()), 0)
+	})
+}
+
 func TestPollsDoNotWaitForSilentServers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newListedServers(t, "a:1", cluster.FoundZooKeeper{}, map[string]any{"a:1": context.DeadlineExceeded})

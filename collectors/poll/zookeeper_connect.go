@@ -39,7 +39,10 @@ func (r *pollState) readZooKeeperConnect(ctx context.Context) {
 		return
 	}
 	nodes := r.AnsweringWith(func(i kafka.Identity) bool { return i.Configs && i.Mode == cluster.ModeZooKeeper })
-	if b := r.Broker(search.Broker); b != nil && len(search.Servers) > 0 {
+	b := r.Broker(search.Broker)
+	// Without ZooKeeper, a broker that was retired together with its servers would stay known for ever.
+	isPresent := b != nil && (b.Probe.Answered() || r.Registrations.OK())
+	if isPresent && len(search.Servers) > 0 {
 		nodes = slices.DeleteFunc(nodes, func(n kafka.Node) bool { return n.ID != b.ID })
 	}
 	if len(nodes) == 0 {

@@ -1,9 +1,11 @@
 package zookeeper
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"time"
@@ -73,7 +75,7 @@ func (s *Session) Brokers(ctx context.Context) (*Brokers, error) {
 }
 
 // ClusterID returns the ID of the Kafka cluster, or "" if there is none. It sets no watch, and does not wait for the end
-// of a leader election.
+// of a leader election. The error is [ErrNotServing] only if the server has said so.
 func (s *Session) ClusterID(ctx context.Context) (string, error) {
 	path := s.opts.Chroot + clusterIDPath
 	data, err := callOnce(ctx, s, false, func(conn *client) ([]byte, error) {
@@ -82,6 +84,11 @@ func (s *Session) ClusterID(ctx context.Context) (string, error) {
 	})
 	if errors.Is(err, zk.ErrNoNode) {
 		return "", nil
+	}
+	// A proxy without a backend closes the connection just like a server without a quorum. Only srvr tells them apart.
+	if errors.Is(err, ErrNotServing) {
+		target := server{name: s.awaitedServer()}
+		return "", cmp.Or(target.send(ctx, s.opts.Dial, "srvr").Err, io.EOF)
 	}
 	if err != nil {
 		return "", wrapPath("read", path, err)

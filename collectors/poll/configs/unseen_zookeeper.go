@@ -354,9 +354,6 @@ func (p *Reader) readableTopic(metadata *cluster.TopicMetadata) (name string, er
 
 // neededTopics returns the topics to read from a broker whose ZooKeeper is unseen, given those that are due.
 func (p *Reader) neededTopics(r *round.Round, metadata *cluster.TopicMetadata, due []string) []string {
-	if r.Need == round.NeedsUnderReplicated {
-		return slices.DeleteFunc(due, func(name string) bool { return countMissing(metadata.Topic(name)) == nil })
-	}
 	if topic, err := p.readableTopic(metadata); err == nil && r.Need == round.NeedsEvidence {
 		return withKeys(due, []string{topic})
 	}
