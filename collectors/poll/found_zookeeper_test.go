@@ -108,7 +108,7 @@ func (s listedServer) ClusterID(ctx context.Context) (string, error) {
 	s.all.attempts[s.address]++
 	answer := s.all.answers[s.address]
 	s.all.mu.Unlock()
-	if answer == context.DeadlineExceeded {
+	if err, _ := answer.(error); errors.Is(err, context.DeadlineExceeded) {
 		<-ctx.Done()
 	}
 	switch answer := answer.(type) {

@@ -61,7 +61,7 @@ func (p *pipeline) evaluate(found *cluster.Group, h *history, m *GroupMemory, is
 	p.findStatus(g, h, m)
 
 	isUsed := m.IsUsed(use)
-	m.Losses.Count(new(p.retentionInput(g, m)), &h.losses, isUsed)
+	m.Count(new(p.retentionInput(g, m)), &h.losses, isUsed)
 
 	use.IsLagging = m.IsLagging()
 	whyUnused := m.Usage.Observe(use, p.ages.Age)

@@ -143,8 +143,10 @@ type partition struct {
 // Measure returns the ages of a group, and sets its lag in seconds. It reuses the memory of an earlier result.
 func (h *History) Measure(in Input, buffer Ages) Ages {
 	g := &measurement{Input: in}
-	g.ages.partitions = append(buffer.partitions[:0], make([]Age, g.PartitionCount())...)
-	g.ages.Saved = append(buffer.Saved[:0], in.Saved...)
+	buffer.partitions = append(buffer.partitions[:0], make([]Age, g.PartitionCount())...)
+	buffer.Saved = append(buffer.Saved[:0], in.Saved...)
+	g.ages.partitions = buffer.partitions
+	g.ages.Saved = buffer.Saved
 	g.ages.Pausing = buffer.Pausing[:0]
 	all := lagTime{isPartial: g.OffsetsUnknown}
 	hasPartitions := false

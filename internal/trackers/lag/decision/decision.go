@@ -39,10 +39,10 @@ func (d *Decision) IsLagging() bool { return !d.LateSince.IsZero() }
 
 // Observe decides whether the group is lagging, and sets why it does not alert.
 func (d *Decision) Observe(g *Input) {
-	if g.Age.IsOnTime(g.Group) || g.Excuse.EndsLag {
+	if g.IsOnTime(g.Group) || g.Excuse.EndsLag {
 		d.LateSince = time.Time{}
 	}
-	if g.Age.IsBehind(g.Group) && g.Excuse.Reason == "" && !d.IsLagging() {
+	if g.IsBehind(g.Group) && g.Excuse.Reason == "" && !d.IsLagging() {
 		d.LateSince = g.Now
 	}
 	switch {
@@ -54,30 +54,30 @@ func (d *Decision) Observe(g *Input) {
 	}
 	g.Exemption = d.explain(g)
 	// Waited is the bound that shows the group to be behind or on time.
-	if g.Age.IsBehind(g.Group) {
-		g.Waited = cluster.AgeOf(g.Age.Least)
-	} else if age.HasObjective(g.Group) && g.Age.IsOnTime(g.Group) {
-		g.Waited = cluster.AgeOf(g.Age.Most)
+	if g.IsBehind(g.Group) {
+		g.Waited = cluster.AgeOf(g.Least)
+	} else if age.HasObjective(g.Group) && g.IsOnTime(g.Group) {
+		g.Waited = cluster.AgeOf(g.Most)
 	}
 	if g.Verdict.Status.IsStuck() && age.HasObjective(g.Group) {
-		g.BehindAt = g.Now.Add(max(g.MaxLag-g.Age.Least, 0))
+		g.BehindAt = g.Now.Add(max(g.MaxLag-g.Least, 0))
 	}
-	g.MayHaveWaitedLonger = g.Age.IsBehind(g.Group) && !g.Age.IsPrecise()
+	g.MayHaveWaitedLonger = g.IsBehind(g.Group) && !g.IsPrecise()
 	d.observeEarlierLag(g)
 }
 
 // observeEarlierLag sets whether the group was stuck and behind before evenkeel first saw it. The delay of its alert has
 // then begun already, unless the timestamps may be those of a backfill that has just ended.
 func (d *Decision) observeEarlierLag(g *Input) {
-	if !g.Activity.CommitsChanged.IsZero() || g.Age.IsOnTime(g.Group) {
+	if !g.Activity.CommitsChanged.IsZero() || g.IsOnTime(g.Group) {
 		d.IsConfirmed = false
 		return
 	}
-	d.IsConfirmed = d.IsConfirmed || g.Age.Confirmed > g.MaxLag
+	d.IsConfirmed = d.IsConfirmed || g.Confirmed > g.MaxLag
 	due := g.Oldest.Add(g.MaxLag)
 	wasStuck := g.IsEstablished && g.Verdict.Status.IsStuck()
 	hasStartedSince := g.Activity.ActiveSince.After(g.Known)
-	g.WasLagging = wasStuck && !hasStartedSince && g.Age.IsBehind(g.Group) && g.Age.IsPrecise() && due.Before(g.Known)
+	g.WasLagging = wasStuck && !hasStartedSince && g.IsBehind(g.Group) && g.IsPrecise() && due.Before(g.Known)
 	if g.WasLagging && d.IsConfirmed {
 		g.DueSince = due
 	}

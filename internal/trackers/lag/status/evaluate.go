@@ -53,8 +53,8 @@ func (h *History) Evaluate(g *Input, s *Status, buffer Result) Result {
 		g.Verdict = verdictWithoutPartitions(g)
 	}
 	maps.DeleteFunc(h.awaitsTurn, func(_ cluster.PartitionName, at time.Duration) bool { return g.Elapsed-at >= g.WindowLength() })
-	f := findings{awaitsTurn: h.awaitsTurn, matches: buffer.matches[:0]}
-	f.partitions = append(buffer.partitions[:0], make([]Partition, g.PartitionCount())...)
+	buffer.partitions = append(buffer.partitions[:0], make([]Partition, g.PartitionCount())...)
+	f := findings{awaitsTurn: h.awaitsTurn, matches: buffer.matches[:0], partitions: buffer.partitions}
 	for i := range g.Tracked {
 		t := &g.Tracked[i]
 		th := h.topics.Of(t)
