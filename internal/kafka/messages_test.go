@@ -16,7 +16,7 @@ func newMessageBroker(t *testing.T, produce, fetch int16) *fakeBroker {
 	versions := fakekafka.Versions{Newest: map[kmsg.Key]int16{kmsg.ApiVersions: 3, kmsg.Produce: produce, kmsg.Fetch: fetch}}
 	f := newFakeBroker(t, func(r fakekafka.Request) fakekafka.Response { return versions.Respond(r, answerForProbe) })
 	f.detectResponse = nil
-	f.allow = []kmsg.Key{kmsg.Produce, kmsg.Fetch}
+	f.allow(kmsg.Produce, kmsg.Fetch)
 	return f
 }
 

@@ -37,7 +37,7 @@ func newReorderBroker(t *testing.T, version int16, moving []kmsg.ListPartitionRe
 		}
 	})
 	if moving == nil {
-		f.allow = []kmsg.Key{keyAlterReassignments}
+		f.allow(keyAlterReassignments)
 	}
 	return f
 }
@@ -82,7 +82,7 @@ func TestReorderAfterFinishedReassignment(t *testing.T) {
 		{Topic: "deleted", Replicas: []int32{2, 1}},
 	} {
 		f := newReorderBroker(t, 1, nil, 0)
-		f.allow = nil
+		f.allow()
 		if err := newTestClient(t).ReorderReplicas(testContext(t), f.node(5), []cluster.Move{order}, nil); !errors.Is(err, ErrReassigning) {
 			t.Errorf("%+v: %v", order, err)
 		}
