@@ -3,6 +3,7 @@ package poll
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net"
 	"reflect"
@@ -295,5 +296,29 @@ func TestFoundZooKeeperFollowsTheBrokers(t *testing.T) {
 		l.brokers.connect = "c:1"
 		l.f.fail["registry"] = errServerRefused
 		l.wantMonitored(0, "")
+	})
+}
+
+// A server that is not serving must not make an ensemble count whose other servers deny a poll its znodes.
+func TestDeniedEnsembleBesideServerThatIsNotServing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newListedServers(t, "a:1,b:1,c:1", cluster.FoundZooKeeper{}, map[string]any{"c:1": zookeeper.ErrNotServing})
+		l.wantMonitored(time.Minute, "a:1,b:1,c:1")
+		l.f.fail["registry"] = zk.ErrNoAuth
+		l.wantMonitored(time.Minute, "")
+		delete(l.f.fail, "registry")
+		l.wantMonitored(denialPause, "a:1,b:1,c:1")
+	})
+}
+
+func TestSearchLeavesRetiredBroker(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newListedServers(t, "a:1", cluster.FoundZooKeeper{}, map[string]any{"c:1": errServerRefused})
+		l.wantMonitored(0, "a:1")
+		l.brokers.connect = "c:1"
+		l.f.fail["registry"] = errServerRefused
+		retired := l.last.Load().Broker(l.search.Broker)
+		l.f.fail[fmt.Sprintf("probe %d %s", retired.ID, retired.Address)] = errServerRefused
+		l.wantMonitored(time.Minute, "")
 	})
 }
