@@ -52,8 +52,9 @@ type Activity struct {
 type SavedActivity struct {
 	// At is the end of the last poll. It does not go back with the clock: until the clock reaches it
 	// again, the other times may lie in the future.
-	At             time.Time            `json:"at"`
-	SlowSince      map[string]time.Time `json:"slow_since,omitempty"`     // by ZooKeeper server: when its queue became long
+	At time.Time `json:"at"`
+	// SlowSince contains when the request queue of each ZooKeeper server became long.
+	SlowSince      map[string]time.Time `json:"slow_since,omitempty"`
 	ImbalanceSince time.Time            `json:"imbalance_since,omitzero"` // zero if leadership is balanced or this is unknown
 	DataLoss       DataLoss             `json:"data_loss,omitzero"`
 	// LastCopies outlasts DataLossPeriod and MaxSavedAge. An entry ends when its replicas return or are removed.
@@ -91,8 +92,9 @@ type NodeHistory struct {
 type SavedNodes struct {
 	// RegisteredSince contains when the brokers registered. Without ZooKeeper, it is the end of the
 	// first poll that found them registered. It is zero for a broker that is no longer registered.
-	RegisteredSince map[int32]time.Time   `json:"registered_since,omitempty"`
-	Registrations   map[int32][]time.Time `json:"registrations,omitempty"` // by broker: when it registered again in the last hour
+	RegisteredSince map[int32]time.Time `json:"registered_since,omitempty"`
+	// Registrations contains the times in the last hour at which each broker registered again.
+	Registrations map[int32][]time.Time `json:"registrations,omitempty"`
 	// CatchingUp contains the brokers that have just restarted, and have not been fully in sync since.
 	CatchingUp map[int32]bool `json:"catching_up,omitempty"`
 	// Unproven contains the brokers that a poll found untried, and that have not proved since that they can lead. It
@@ -126,8 +128,9 @@ type SavedProgress struct {
 type ReplicaHistory struct {
 	SavedReplicas
 
-	ISRShrinks map[int32]int // by broker
-	ISRExpands map[int32]int // by broker
+	// ISRShrinks and ISRExpands count the ISR changes per broker.
+	ISRShrinks map[int32]int
+	ISRExpands map[int32]int
 	// Stalls counts for each follower the episodes in which it has held back the high watermarks of a leader.
 	Stalls map[int32]int
 	// NewStalls contains the links that the last poll has added to Stalls, sorted.

@@ -9,18 +9,20 @@ import (
 // Observed is what the servers said in one poll. The reader writes it. The analysis only adds to its topics, groups and
 // disks.
 type Observed struct {
-	Cluster  string // value of the kafka_cluster label
-	Trigger  Trigger
-	Started  time.Time // start of the poll
-	Finished time.Time // when the last response was received
+	Cluster string // value of the kafka_cluster label
+	Trigger Trigger
+	Started time.Time // start of the poll
+	// Finished is when the last response was received.
+	Finished time.Time
 	// IsSinglePoll is true for the first poll of a command, which cannot wait for a problem to pass.
 	IsSinglePoll bool
 	Outcomes     map[Source]Outcome
 
-	ClusterID         string             // empty if unknown
-	Mode              Mode               // ZooKeeper or KRaft; empty if not detected
-	Release           string             // MAJOR.MINOR of the oldest broker; empty if not detected
-	Features          map[string]Feature // by name; nil if unknown
+	ClusterID string // empty if unknown
+	Mode      Mode   // ZooKeeper or KRaft; empty if not detected
+	Release   string // MAJOR.MINOR of the oldest broker; empty if not detected
+	// Features contains the cluster's features by name. It is nil if they are unknown.
+	Features          map[string]Feature
 	Registrations     Result[map[int32]*Registration]
 	Brokers           []Broker // sorted by ID
 	BrokersProbed     int      // probed addresses, including bootstrap addresses
@@ -46,8 +48,9 @@ type Observed struct {
 	UnseenZooKeeper *UnseenZooKeeper
 	ZooKeeper       ZooKeeperData
 
-	Metadata   Result[*TopicMetadata]
-	ProbeTopic *Topic // the topic of the probe, which Metadata does not contain; nil if there is none
+	Metadata Result[*TopicMetadata]
+	// ProbeTopic is the probe's topic, which Metadata does not contain. It is nil if there is none.
+	ProbeTopic *Topic
 	// HiddenTopics is true if brokers are known to hide topics from evenkeel's user.
 	HiddenTopics bool
 	// RemovedTopics were in the metadata of the previous poll and are missing now, although no ACL hides them.
@@ -62,7 +65,8 @@ type Observed struct {
 	BrokerConfigs BrokerConfigs
 	ConfigAge     ConfigAge
 	Throttles     Throttles
-	Permissions   *Permissions // of evenkeel's user; nil if unknown
+	// Permissions contains what evenkeel's user may do. It is nil if that is unknown.
+	Permissions *Permissions
 	// Certificates has an entry for each role that is configured with TLS, even if no certificate is known yet.
 	Certificates map[CertificateRole][]Chain
 }

@@ -85,7 +85,7 @@ func (s *Session) ClusterID(ctx context.Context) (string, error) {
 	if errors.Is(err, zk.ErrNoNode) {
 		return "", nil
 	}
-	// A proxy without a backend closes the connection just like a server without a quorum. Only srvr tells them apart.
+	// A proxy without a backend closes the connection just like a server without a quorum. Only srvr distinguishes them.
 	if errors.Is(err, ErrNotServing) {
 		target := server{name: s.awaitedServer()}
 		return "", cmp.Or(target.send(ctx, s.opts.Dial, "srvr").Err, io.EOF)

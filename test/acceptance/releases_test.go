@@ -117,8 +117,8 @@ func testAuthentication(t *testing.T, kafka string) {
 	)
 }
 
-// TestCollectorsReleases_MinISRAboveReplicas compares evenkeel with what happens to a write. From 3.7 on,
-// Kafka requires no more in-sync replicas than the partition has replicas.
+// TestCollectorsReleases_MinISRAboveReplicas compares evenkeel with what happens to a write. In 3.7 and
+// later, Kafka requires no more in-sync replicas than the partition has replicas.
 func TestCollectorsReleases_MinISRAboveReplicas(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {

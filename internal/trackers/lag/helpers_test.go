@@ -22,7 +22,7 @@ const (
 	measurementGap     = 10 * time.Minute
 )
 
-// loggedTopics returns the map of the topics that have a log history. It only tells how much memory they take.
+// loggedTopics returns the map of the topics that have a log history. Tests use it to measure their memory.
 func (t *Tracker) loggedTopics() reflect.Value {
 	return reflect.ValueOf(t.logs).Elem().FieldByName("topics")
 }

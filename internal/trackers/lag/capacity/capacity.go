@@ -1,4 +1,4 @@
-// Package capacity measures how fast the members of a group read a backlog, and tells whether more of them would help.
+// Package capacity measures how fast the members of a group read a backlog, and whether more members would help.
 package capacity
 
 import (

@@ -28,7 +28,7 @@ type History struct {
 type topicHistory struct {
 	// identity has only ID and Created.
 	identity cluster.Topic
-	// index is the place of the topic in each [PerTopic], and generation tells it from the topics that were there before.
+	// index is the topic's position in each [PerTopic]. generation distinguishes it from earlier topics at that position.
 	index, generation int32
 	partitions        []partitionHistory
 	// shared is only set for share groups.
