@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/test/util/clustertest"
 )
 
 // A broker that is down must not look as if it were safe.
@@ -15,6 +17,20 @@ func TestRestartOfBrokerThatIsDown(t *testing.T) {
 	}
 	if got := restartAnswers(s)[2]; got != (restartAnswer{Text: "it is down", Class: classUnknown}) {
 		t.Errorf("got %+v", got)
+	}
+}
+
+func TestStateAfterFailedTrial(t *testing.T) {
+	for proof, want := range map[cluster.Proof]string{cluster.OnTrial: classGood, cluster.FailedTrial: classWarn} {
+		partition := clustertest.Part(0, []int32{0, 1}, 0, []int32{0})
+		s := clustertest.NewSnapshot(0, clustertest.Partitions(partition), clustertest.Brokers("up up")...)
+		s.History.Leadership = map[int32]cluster.Leadership{0: {Proof: proof}}
+		row := brokerRow{Broker: api.DescribeBroker(s, s.Broker(0))}
+		clustertest.Equal(t, "failed_trial", row.FailedTrial, proof == cluster.FailedTrial)
+		var c current
+		c.Snapshot = s
+		_, class := c.stateOf(&row, s.Broker(0))
+		clustertest.Equal(t, "class", class, want)
 	}
 }
 

@@ -44,6 +44,24 @@ type Leadership struct {
 	Registered time.Time
 }
 
+// HasFailedTrial reports whether a broker leads no partition that has kept its followers. A broker that is no longer
+// waiting for its proof has not failed if all of the missing followers are restarting.
+func HasFailedTrial(s *Snapshot, broker int32) bool {
+	if s.History.Leadership[broker].Proof != FailedTrial {
+		return false
+	}
+	if s.History.Unproven[broker] {
+		return true
+	}
+	for link := range s.Summary.LaggingLinks {
+		isRestarting := s.History.CatchingUp[link.Follower] || s.Summary.Load(link.Follower).ShuttingDown
+		if link.Leader == broker && !isRestarting {
+			return true
+		}
+	}
+	return false
+}
+
 // ReplicaLagTime returns replica.lag.time.max.ms, or its default if the brokers do not report it.
 func ReplicaLagTime(s *Snapshot) time.Duration {
 	if s.IsOlderThan("2.5") {
