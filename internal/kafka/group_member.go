@@ -7,18 +7,21 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"time"
 
 	"github.com/IBM/sarama"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/evenkeel/evenkeel/internal/util/retry"
 	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
 
 // run keeps this process a member of the group until ctx is done.
 func (l *GroupLock) run(ctx context.Context) {
 	defer close(l.done)
+	var creation retry.Backoff
 	for ctx.Err() == nil {
 		err := l.join(ctx)
 		if err == nil {
@@ -39,7 +42,9 @@ func (l *GroupLock) run(ctx context.Context) {
 		case IsUnauthorized(err):
 			timeouts.Sleep(ctx, lockDeniedPause)
 		case errors.Is(err, errNoOffsetsTopic):
-			timeouts.Sleep(ctx, lockSession) // brokers log an error if they cannot create it
+			// Creating the topic takes a moment, but brokers log an error for each request while they cannot create it.
+			creation.Record(time.Now(), err, retry.Doubling(lockSession))
+			timeouts.Sleep(ctx, max(time.Until(creation.Due), lockRetryPause))
 		case err != nil:
 			timeouts.Sleep(ctx, lockRetryPause)
 		}
@@ -79,7 +84,7 @@ func (l *GroupLock) join(ctx context.Context) error {
 	}
 	n, exists, err := l.coordinator()
 	if err == nil && !exists {
-		err = l.createOffsetsTopic(ctx, n)
+		n, err = l.findCoordinator(ctx, n)
 	}
 	if err != nil {
 		return err
@@ -137,12 +142,33 @@ func (l *GroupLock) coordinator() (n Node, exists bool, err error) {
 	return n, exists, err
 }
 
-// createOffsetsTopic makes a broker create the topic that stores groups, and always returns an
-// error. Joining is possible after the next poll.
-func (l *GroupLock) createOffsetsTopic(ctx context.Context, n Node) error {
+// findCoordinator asks a broker for the coordinator, because the last poll has not found the offsets topic. The first
+// request makes the broker create that topic. A command does not poll again, so joining must not wait for a poll.
+func (l *GroupLock) findCoordinator(ctx context.Context, asked Node) (Node, error) {
 	request := &kmsg.FindCoordinatorRequest{CoordinatorKey: l.opts.Group}
-	_, err := request.RequestWith(ctx, l.client.to(n, versionRange{newest: 2}))
-	return cmp.Or(err, errNoOffsetsTopic)
+	to := l.client.to(asked, versionRange{newest: 2})
+	response, err := request.RequestWith(ctx, to)
+	if err == nil {
+		err = to.responseError(response.ErrorCode, nil)
+	}
+	if hasCode(err, sarama.ErrConsumerCoordinatorNotAvailable) {
+		return Node{}, errNoOffsetsTopic
+	}
+	if err != nil {
+		return Node{}, err
+	}
+	n := Node{ID: response.NodeID, Addr: net.JoinHostPort(response.Host, fmt.Sprint(response.Port))}
+	l.change(func() { l.node = n })
+	return n, nil
+}
+
+// memberNode returns the broker for heartbeats. Without the offsets topic, that is the one that findCoordinator has
+// found, or else any broker.
+func (l *GroupLock) memberNode() (Node, error) {
+	n, _, err := l.coordinator()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return cmp.Or(l.node, n), err
 }
 
 // sendJoin joins the group, or updates what the other members know of this one.
@@ -266,7 +292,7 @@ func (l *GroupLock) merge(newer, older lockState) lockState {
 // heartbeat returns an error with Kafka's code if this process is not a member of the current
 // generation.
 func (l *GroupLock) heartbeat(ctx context.Context) error {
-	n, _, err := l.coordinator()
+	n, err := l.memberNode()
 	if err != nil {
 		return err
 	}
@@ -288,7 +314,7 @@ func (l *GroupLock) leave(ctx context.Context) {
 	l.mu.Lock()
 	id := l.id
 	l.mu.Unlock()
-	n, _, err := l.coordinator()
+	n, err := l.memberNode()
 	if err != nil || id == "" {
 		return
 	}

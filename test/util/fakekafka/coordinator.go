@@ -32,6 +32,8 @@ func (c *Coordinator) answer(request kmsg.Request) kmsg.Response {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch request := request.(type) {
+	case *kmsg.FindCoordinatorRequest:
+		return &kmsg.FindCoordinatorResponse{ErrorCode: kerr.CoordinatorNotAvailable.Code}
 	case *kmsg.JoinGroupRequest:
 		return c.group(request.Group).join(request)
 	case *kmsg.SyncGroupRequest:
