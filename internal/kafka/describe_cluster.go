@@ -44,8 +44,6 @@ func (c *Client) DescribeCluster(ctx context.Context, n Node) (*ClusterDescripti
 		allowed = operations(response.ClusterAuthorizedOperations)
 		c.recordDenial(&c.operationsDenial, maxDenialWait, allowed.err())
 	}
-	if allowed != unknownOperations {
-		d.Permissions = &cluster.Permissions{Alter: allowed.has(opAlter), Describe: allowed.has(opDescribe)}
-	}
+	d.Permissions = allowed.permissions()
 	return d, nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/util/retry"
 )
 
@@ -60,17 +61,40 @@ func (o operations) err() error {
 	return nil
 }
 
-// lacksDescribeConfigs reports whether a broker says that it would deny a request for its configs. It asks Kafka 2.4
-// and later, which do not log the operations that they check for this answer. Kafka 2.3 would log each denied one.
-func (c *Client) lacksDescribeConfigs(ctx context.Context, n Node) bool {
+// permissions returns nil if the broker has not listed the operations.
+func (o operations) permissions() *cluster.Permissions {
+	if o == unknownOperations {
+		return nil
+	}
+	return &cluster.Permissions{Alter: o.has(opAlter), Describe: o.has(opDescribe)}
+}
+
+// requestOperations asks Kafka 2.4 and later, which do not log the operations that they check for this answer. Kafka 2.3
+// would log each denied one.
+func (c *Client) requestOperations(ctx context.Context, n Node) (operations, error) {
 	request := &kmsg.MetadataRequest{Topics: noTopics, IncludeClusterAuthorizedOperations: true}
-	allowed, _ := unlessDenied(c, &c.operationsDenial, maxDenialWait, func() (operations, error) {
-		response, err := request.RequestWith(ctx, c.to(n, versionRange{oldest: 9, newest: 10}))
-		if err != nil {
-			return unknownOperations, err
-		}
-		allowed := operations(response.AuthorizedOperations)
-		return allowed, allowed.err()
-	})
+	response, err := request.RequestWith(ctx, c.to(n, versionRange{oldest: 9, newest: 10}))
+	if err != nil {
+		return unknownOperations, err
+	}
+	allowed := operations(response.AuthorizedOperations)
+	c.recordDenial(&c.operationsDenial, maxDenialWait, allowed.err())
+	return allowed, nil
+}
+
+// Permissions returns what the user may do with the cluster, or nil if the broker does not say. It ignores earlier
+// denials, so the caller has to limit its calls: brokers log each one if the user lacks DESCRIBE.
+func (c *Client) Permissions(ctx context.Context, n Node) (*cluster.Permissions, error) {
+	allowed, err := c.requestOperations(ctx, n)
+	return allowed.permissions(), err
+}
+
+// lacksDescribeConfigs reports whether a broker says that it would deny a request for its configs.
+func (c *Client) lacksDescribeConfigs(ctx context.Context, n Node) bool {
+	if c.checkBackoff(&c.operationsDenial) != nil {
+		return false
+	}
+	// After an error, no operation is listed.
+	allowed, _ := c.requestOperations(ctx, n)
 	return allowed.has(opDescribe) && !allowed.has(opDescribeConfigs)
 }
