@@ -10,7 +10,7 @@ import (
 // findRemovedTopics sets the topics that are gone since the previous poll. Brokers also omit a topic that an ACL hides,
 // so it asks one of them. If that denies any of the topics or does not answer, none counts as removed.
 func (r *pollState) findRemovedTopics(ctx context.Context) {
-	if !cluster.ShowsDeletions(r.Snapshot) || !cluster.ShowsDeletions(r.Prev) {
+	if !cluster.ShowsDeletions(&r.Observed) || !cluster.ShowsDeletions(&r.Prev.Observed) {
 		return
 	}
 	metadata, _ := r.Metadata.Get()

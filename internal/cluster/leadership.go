@@ -63,7 +63,7 @@ func HasFailedTrial(s *Snapshot, broker int32) bool {
 }
 
 // ReplicaLagTime returns replica.lag.time.max.ms, or its default if the brokers do not report it.
-func ReplicaLagTime(s *Snapshot) time.Duration {
+func ReplicaLagTime(s *Observed) time.Duration {
 	if s.IsOlderThan("2.5") {
 		return cmp.Or(s.BrokerConfigs.ReplicaLagTime, 10*time.Second)
 	}
@@ -77,7 +77,7 @@ const MaxTrialPeriod = 10 * time.Minute
 // TrialPeriod returns how long it takes at most until the metadata shows that followers cannot reach a new leader. That
 // is an assumption unless the broker has reported its limit.
 func TrialPeriod(s *Snapshot, broker int32) time.Duration {
-	lagTime := ReplicaLagTime(s)
+	lagTime := ReplicaLagTime(&s.Observed)
 	if IsLagTimeKnown(s, broker) {
 		lagTime = s.Broker(broker).ReplicaLagTime
 	}

@@ -94,7 +94,7 @@ func measureCopies(s *cluster.Snapshot) map[int32]cluster.Copies {
 			copies.Replicas++
 			copies.Bytes += whole
 			copies.BytesLeft += max(whole-copied, 0)
-			copies.Throttle.Add(findThrottle(s, t, p, id))
+			copies.Throttle.Add(findThrottle(&s.Observed, t, p, id))
 			all[id] = copies
 		}
 	}
@@ -102,7 +102,7 @@ func measureCopies(s *cluster.Snapshot) map[int32]cluster.Copies {
 }
 
 // findThrottle returns what limits the copy of one replica, on its own broker or on that of its leader.
-func findThrottle(s *cluster.Snapshot, t *cluster.Topic, p *cluster.Partition, follower int32) (throttle cluster.CopyThrottle) {
+func findThrottle(s *cluster.Observed, t *cluster.Topic, p *cluster.Partition, follower int32) (throttle cluster.CopyThrottle) {
 	throttle.IsUnknown = !t.KnowsThrottleOfMove
 	for _, side := range cluster.ThrottleSides {
 		broker := follower

@@ -64,25 +64,25 @@ func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) cluster.Acti
 	h := &cluster.Activity{}
 	c.observePoll(h, &next.Observed)
 	c.observeModes(h, next.Ensemble)
-	c.observeController(h, next)
+	c.observeController(h, &next.Observed)
 	c.observeImbalance(h, next)
-	c.observeRates(next)
+	c.observeRates(&next.Observed)
 	h.Elections = c.before.Elections + changes.Elections
-	h.Takeovers = followTakeovers(c.before.Takeovers, next, changes)
+	h.Takeovers = followTakeovers(c.before.Takeovers, &next.Observed, changes)
 	c.observeLosses(h, next, changes.Losses)
-	c.observeResponses(h, next)
+	c.observeResponses(h, &next.Observed)
 	h.Terms = followTerms(c.before.Terms, next)
-	h.SlowSince = followQueues(c.before.SlowSince, next, c.SlowQueue)
-	h.Fsyncs = followStreaks(c.before.Fsyncs, next, sampleFsyncs)
-	h.Rejections = followStreaks(c.before.Rejections, next, sampleRejections)
-	h.Znodes = followZnodes(c.before.Znodes, next)
-	h.Digests = followDigests(c.before.Digests, next)
+	h.SlowSince = followQueues(c.before.SlowSince, &next.Observed, c.SlowQueue)
+	h.Fsyncs = followStreaks(c.before.Fsyncs, &next.Observed, sampleFsyncs)
+	h.Rejections = followStreaks(c.before.Rejections, &next.Observed, sampleRejections)
+	h.Znodes = followZnodes(c.before.Znodes, &next.Observed)
+	h.Digests = followDigests(c.before.Digests, &next.Observed)
 	c.before = *h
 	return *h
 }
 
 // followTakeovers returns when each broker of a snapshot last took over a partition.
-func followTakeovers(before map[int32]time.Time, next *cluster.Snapshot, changes Changes) map[int32]time.Time {
+func followTakeovers(before map[int32]time.Time, next *cluster.Observed, changes Changes) map[int32]time.Time {
 	all := map[int32]time.Time{}
 	for i := range next.Brokers {
 		id := next.Brokers[i].ID
@@ -139,7 +139,7 @@ func (c *Counters) observeModes(h *cluster.Activity, e *cluster.Ensemble) {
 }
 
 // observeController counts changes of the controller. A broker that is elected again counts as well.
-func (c *Counters) observeController(h *cluster.Activity, next *cluster.Snapshot) {
+func (c *Counters) observeController(h *cluster.Activity, next *cluster.Observed) {
 	h.ControllerChanges = c.before.ControllerChanges
 	active := activeController(next)
 	if !active.Exists || !active.Named {

@@ -21,8 +21,8 @@ type Deletions struct {
 
 // Update returns for each owner at most one event for topics, and one for groups. Previous is empty at first, and after
 // the cluster was replaced.
-func (d *Deletions) Update(s, previous *cluster.Snapshot, owners config.Owners) []cluster.Event {
-	if !showsAllTopics(s) || !previous.Metadata.OK() || s.LostMetadata != nil {
+func (d *Deletions) Update(s *cluster.Snapshot, previous *cluster.Observed, owners config.Owners) []cluster.Event {
+	if !showsAllTopics(&s.Observed) || !previous.Metadata.OK() || s.LostMetadata != nil {
 		d.missingSince = nil
 		return nil
 	}
@@ -32,7 +32,7 @@ func (d *Deletions) Update(s, previous *cluster.Snapshot, owners config.Owners) 
 	)
 }
 
-func (d *Deletions) deletedGroups(s, previous *cluster.Snapshot) (deleted []string) {
+func (d *Deletions) deletedGroups(s *cluster.Snapshot, previous *cluster.Observed) (deleted []string) {
 	candidates := d.missingSince
 	d.missingSince = map[string]time.Time{}
 	groups, ok := s.Groups.Get()

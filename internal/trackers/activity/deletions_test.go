@@ -15,7 +15,7 @@ func TestDeletions(t *testing.T) {
 		s := clustertest.NewSnapshot(at*time.Second, clustertest.Metadata(), clustertest.Brokers("up")...)
 		s.Groups = cluster.NewResult(&cluster.Groups{Groups: groups})
 		change(s)
-		events := deletions.Update(s, previous, nil)
+		events := deletions.Update(s, &previous.Observed, nil)
 		previous = s
 		return len(events)
 	}

@@ -61,9 +61,9 @@ type formerMember struct {
 	id, client uint64
 }
 
-// Update returns the events of a poll.
-func (d *Deployments) Update(s *cluster.Snapshot, owners config.Owners) []cluster.Event {
-	if d.groups == nil || s.LostMetadata != nil {
+// Update returns the events of a poll. It forgets earlier polls if the cluster has lost its metadata.
+func (d *Deployments) Update(s *cluster.Observed, lost *cluster.LostMetadata, owners config.Owners) []cluster.Event {
+	if d.groups == nil || lost != nil {
 		d.groups = map[string]*membership{}
 	}
 	now := s.Finished

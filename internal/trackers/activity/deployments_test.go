@@ -59,7 +59,7 @@ func TestDeployments(t *testing.T) {
 			g.Coordinator = coordinator
 			s := &cluster.Snapshot{Finished: clustertest.T0.Add(time.Duration(i) * time.Minute)}
 			s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{g}})
-			got = append(got, deployments.Update(s, nil)...)
+			got = append(got, deployments.Update(&s.Observed, s.LostMetadata, nil)...)
 		}
 		clustertest.Equal(t, name+": "+eventTexts(got), len(got), c.want)
 	}
@@ -78,7 +78,7 @@ func BenchmarkChanges(b *testing.B) {
 	var changes TopicChanges
 	var deployments Deployments
 	for b.Loop() {
-		changes.Update(s, nil)
-		deployments.Update(s, nil)
+		changes.Update(&s.Observed, s.LostMetadata, nil)
+		deployments.Update(&s.Observed, s.LostMetadata, nil)
 	}
 }

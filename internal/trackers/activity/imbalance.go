@@ -31,7 +31,7 @@ func (c *Counters) observeImbalance(h *cluster.Activity, s *cluster.Snapshot) {
 	} else if h.ImbalanceSince.IsZero() {
 		h.ImbalanceSince = s.Finished
 	}
-	byPartition, byBroker, leaders := c.findElectable(s)
+	byPartition, byBroker, leaders := c.findElectable(&s.Observed)
 	c.electableSince = byPartition
 	h.ElectableSince = map[int32]time.Time{}
 	for broker, starts := range byBroker {
@@ -51,7 +51,7 @@ func (c *Counters) observeImbalance(h *cluster.Activity, s *cluster.Snapshot) {
 
 // findElectable returns since when each partition could have been given to its preferred leader, and which brokers lead
 // these partitions now. It leaves out excluded partitions, and those without a leader, which are a problem of their own.
-func (c *Counters) findElectable(s *cluster.Snapshot) (byPartition map[cluster.PartitionName]time.Time, byBroker map[int32][]time.Time, leaders map[int32]bool) {
+func (c *Counters) findElectable(s *cluster.Observed) (byPartition map[cluster.PartitionName]time.Time, byBroker map[int32][]time.Time, leaders map[int32]bool) {
 	byPartition = map[cluster.PartitionName]time.Time{}
 	byBroker = map[int32][]time.Time{}
 	leaders = map[int32]bool{}

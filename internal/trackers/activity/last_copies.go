@@ -11,7 +11,7 @@ func (c *Counters) observeLastCopies(h *cluster.Activity, s *cluster.Snapshot, m
 	copies := cluster.LastCopies{}
 	for broker, topics := range c.before.LastCopies {
 		for _, topic := range topics {
-			if keepsCopy(s, metadata.Topic(topic), broker) {
+			if keepsCopy(&s.Observed, metadata.Topic(topic), broker) {
 				copies[broker] = append(copies[broker], topic)
 			}
 		}
@@ -35,14 +35,14 @@ func addDownReplicas(copies cluster.LastCopies, s *cluster.Snapshot, t *cluster.
 	}
 	for _, broker := range replicas {
 		i, isListed := slices.BinarySearch(copies[broker], t.Name)
-		if !isListed && mayBeDown(s, p, broker) {
+		if !isListed && mayBeDown(&s.Observed, p, broker) {
 			copies[broker] = slices.Insert(copies[broker], i, t.Name)
 		}
 	}
 }
 
 // keepsCopy reports whether a broker may still have the lost messages of a topic, which is nil if the poll lacks it.
-func keepsCopy(s *cluster.Snapshot, t *cluster.Topic, broker int32) bool {
+func keepsCopy(s *cluster.Observed, t *cluster.Topic, broker int32) bool {
 	b := s.Broker(broker)
 	switch {
 	case b == nil:
@@ -58,7 +58,7 @@ func keepsCopy(s *cluster.Snapshot, t *cluster.Topic, broker int32) bool {
 }
 
 // mayBeDown is false only with evidence that a replica is running. A broker stays registered for a while after a crash.
-func mayBeDown(s *cluster.Snapshot, p *cluster.Partition, broker int32) bool {
+func mayBeDown(s *cluster.Observed, p *cluster.Partition, broker int32) bool {
 	if isOffline(s, p, broker) {
 		return true
 	}

@@ -46,7 +46,7 @@ func (c *Counters) observeLosses(h *cluster.Activity, s *cluster.Snapshot, elect
 		h.Truncations[metadata.Topics[i].Name] += 0 // creates the counter
 	}
 	var messages int64
-	for _, t := range c.findTruncations(s, metadata) {
+	for _, t := range c.findTruncations(&s.Observed, metadata) {
 		h.Truncations[t.Topic]++
 		messages += t.Before.Int() - t.After.Int()
 		hasNewLeader := t.OldLeader != cluster.NoLeader && t.OldLeader != t.NewLeader
@@ -99,7 +99,7 @@ func addDataLoss(earlier cluster.DataLoss, at time.Time, losses []cluster.Loss, 
 }
 
 // findTruncations returns the logs that have lost messages, sorted by partition.
-func (c *Counters) findTruncations(s *cluster.Snapshot, metadata *cluster.TopicMetadata) []truncation {
+func (c *Counters) findTruncations(s *cluster.Observed, metadata *cluster.TopicMetadata) []truncation {
 	checks := c.watermarks.check(metadata, s.Replication.EpochEnds)
 	found := c.observeEnds(s, metadata, checks)
 	isChecked := map[cluster.PartitionName]bool{}
@@ -129,7 +129,7 @@ type endRegression struct {
 // After a clean election, the new leader may briefly report an older high watermark than its predecessor (KIP-207). So
 // a truncation counts only if the end is still below its previous value after cluster.TruncationDelay. A log that grows
 // beyond its old end within that time is missed.
-func (c *Counters) observeEnds(s *cluster.Snapshot, metadata *cluster.TopicMetadata, checks map[cluster.PartitionName]truncation) (truncated []truncation) {
+func (c *Counters) observeEnds(s *cluster.Observed, metadata *cluster.TopicMetadata, checks map[cluster.PartitionName]truncation) (truncated []truncation) {
 	for _, p := range metadata.Partitions() {
 		p.LastKnownEnd = p.End
 		p.LastEndLeader = p.Leader

@@ -53,14 +53,14 @@ func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster
 	d.useAddresses(addresses)
 	hasNewID := d.ID != "" && s.ClusterID != "" && d.ID != s.ClusterID
 	switch {
-	case !hasNewID && d.showsOldCopy(s):
+	case !hasNewID && d.showsOldCopy(&s.Observed):
 		// The topics of an old copy are not back, and the cluster is not working.
-	case d.Lost != nil && isRestored(d.Lost, s):
+	case d.Lost != nil && isRestored(d.Lost, &s.Observed):
 		*d = LossDetector{Addresses: d.Addresses}
-	case hasNewID || d.hasLostTopics(s):
-		d.addLoss(s)
+	case hasNewID || d.hasLostTopics(&s.Observed):
+		d.addLoss(&s.Observed)
 	case hasLostLog(s, d.Committed):
-		d.addLoss(s)
+		d.addLoss(&s.Observed)
 		d.Lost.IsLogReset = true
 	}
 	d.checkHidden(s)
@@ -70,12 +70,12 @@ func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster
 		d.Accept(d.ID)
 	}
 	d.Committed = followLog(s, d.Committed)
-	if d.showsOldCopy(s) {
+	if d.showsOldCopy(&s.Observed) {
 		return d.Lost
 	}
-	if showsAllTopics(s) {
+	if showsAllTopics(&s.Observed) {
 		metadata, _ := s.Metadata.Get()
-		d.Election = activeController(s).Election
+		d.Election = activeController(&s.Observed).Election
 		d.Inventory = inventoryOf(metadata)
 		if !d.isLost() {
 			d.Intact = d.Committed
@@ -88,7 +88,7 @@ func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster
 	if !d.isLost() {
 		return nil
 	}
-	if !d.Lost.IsReplaced && isWorking(s) && hasAllOf(s, d.Lost.Former) {
+	if !d.Lost.IsReplaced && isWorking(s) && hasAllOf(&s.Observed, d.Lost.Former) {
 		d.Lost = new(*d.Lost)
 		d.Lost.IsReplaced = true
 	}
@@ -134,7 +134,7 @@ func (d *LossDetector) Accept(id string) {
 func (d *LossDetector) isLost() bool { return d.Lost != nil && !d.Lost.IsAccepted }
 
 // showsOldCopy reports whether brokers may still be serving the metadata that the controllers have lost.
-func (d *LossDetector) showsOldCopy(s *cluster.Snapshot) bool {
+func (d *LossDetector) showsOldCopy(s *cluster.Observed) bool {
 	return d.isLost() && d.Lost.IsLogReset && !brokersFollowQuorum(s)
 }
 
@@ -152,7 +152,7 @@ func (d *LossDetector) useAddresses(addresses []string) {
 }
 
 // addLoss keeps describing the original cluster if that is still being missed, or if its ID has returned.
-func (d *LossDetector) addLoss(s *cluster.Snapshot) {
+func (d *LossDetector) addLoss(s *cluster.Observed) {
 	lost := cluster.LostMetadata{At: s.Finished, FormerID: d.ID, Former: d.Inventory}
 	// No ACL hides a topic in ZooKeeper.
 	lost.MayBeHidden = s.Ensemble == nil || s.HasKRaftController()
@@ -169,17 +169,19 @@ func (d *LossDetector) addLoss(s *cluster.Snapshot) {
 }
 
 // showsAllTopics is false while a broker may not have received its metadata yet.
-func showsAllTopics(s *cluster.Snapshot) bool {
+func showsAllTopics(s *cluster.Observed) bool {
 	if controller, isRead := s.Controller.Get(); isRead && !controller.Exists {
 		return false
 	}
 	return s.Reachable() && cluster.ShowsDeletions(s) && s.OutdatedBroker == nil
 }
 
-func isWorking(s *cluster.Snapshot) bool { return showsAllTopics(s) && s.Summary.Offline == 0 }
+func isWorking(s *cluster.Snapshot) bool {
+	return showsAllTopics(&s.Observed) && s.Summary.Offline == 0
+}
 
 // hasLostTopics reports whether the topics are gone, and nobody can have deleted them.
-func (d *LossDetector) hasLostTopics(s *cluster.Snapshot) bool {
+func (d *LossDetector) hasLostTopics(s *cluster.Observed) bool {
 	if len(d.Inventory.Sample) == 0 {
 		return false
 	}
@@ -207,7 +209,7 @@ func (d *LossDetector) hasLostTopics(s *cluster.Snapshot) bool {
 }
 
 // isRestored also counts the partitions, because clients may have created some topics again under their old names.
-func isRestored(lost *cluster.LostMetadata, s *cluster.Snapshot) bool {
+func isRestored(lost *cluster.LostMetadata, s *cluster.Observed) bool {
 	metadata, ok := s.Metadata.Get()
 	if !ok || s.ZooKeeper.IsUnread || s.ClusterID != lost.FormerID {
 		return false
@@ -220,7 +222,7 @@ func isRestored(lost *cluster.LostMetadata, s *cluster.Snapshot) bool {
 
 // hasAllOf reports whether all former topics exist again. After a real loss, clients may create the topics that they
 // use, so one missing topic, partition or replica is enough to refute that. Kafka creates its own topics on demand.
-func hasAllOf(s *cluster.Snapshot, former cluster.Inventory) bool {
+func hasAllOf(s *cluster.Observed, former cluster.Inventory) bool {
 	if len(former.Sample) == 0 {
 		return false
 	}

@@ -37,14 +37,14 @@ func followLog(s *cluster.Snapshot, last LogPosition) LogPosition {
 // them too, their topics show it.
 func hasLostLog(s *cluster.Snapshot, last LogPosition) bool {
 	now := followLog(s, last)
-	if now == (LogPosition{}) || brokersFollowQuorum(s) {
+	if now == (LogPosition{}) || brokersFollowQuorum(&s.Observed) {
 		return false
 	}
 	return now.isBefore(last)
 }
 
 // brokersFollowQuorum reports whether all brokers that respond are replicating the controllers' log.
-func brokersFollowQuorum(s *cluster.Snapshot) bool {
+func brokersFollowQuorum(s *cluster.Observed) bool {
 	q, ok := s.Quorum.Get()
 	if !ok {
 		return false

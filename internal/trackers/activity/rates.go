@@ -18,7 +18,7 @@ const maxRateGap = 5 * time.Minute
 
 // observeRates sets how much is written to the partitions, from the end offsets of two polls. A poll soon
 // after another one, as after an event, has the same rates.
-func (c *Counters) observeRates(next *cluster.Snapshot) {
+func (c *Counters) observeRates(next *cluster.Observed) {
 	metadata, ok := next.Metadata.Get()
 	if !ok {
 		return

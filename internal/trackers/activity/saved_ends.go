@@ -62,7 +62,7 @@ func (c *Counters) SavedEnds() []SavedEnd {
 
 // compareRestoredEnds adds a regression for each log that is shorter than before the restart. A later poll has to
 // confirm it, like any other.
-func (c *Counters) compareRestoredEnds(s *cluster.Snapshot, metadata *cluster.TopicMetadata, checks map[cluster.PartitionName]truncation) {
+func (c *Counters) compareRestoredEnds(s *cluster.Observed, metadata *cluster.TopicMetadata, checks map[cluster.PartitionName]truncation) {
 	var waiting []SavedEnd
 	for _, saved := range c.restoredEnds {
 		t := metadata.Topic(saved.Topic)

@@ -22,7 +22,7 @@ const (
 type sampler func(last cluster.CounterStreak, server *cluster.Server, now time.Time) (cluster.CounterStreak, bool)
 
 // followStreaks samples each ZooKeeper server that is due. A server that does not report the counters keeps its streak.
-func followStreaks(before map[string]cluster.CounterStreak, next *cluster.Snapshot, sample sampler) map[string]cluster.CounterStreak {
+func followStreaks(before map[string]cluster.CounterStreak, next *cluster.Observed, sample sampler) map[string]cluster.CounterStreak {
 	if next.Ensemble == nil {
 		return nil
 	}

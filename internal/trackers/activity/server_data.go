@@ -7,7 +7,7 @@ import (
 )
 
 // followZnodes counts the samples in which a ZooKeeper server had another number of znodes than most.
-func followZnodes(before map[string]cluster.CounterStreak, next *cluster.Snapshot) map[string]cluster.CounterStreak {
+func followZnodes(before map[string]cluster.CounterStreak, next *cluster.Observed) map[string]cluster.CounterStreak {
 	return followStreaks(before, next, func(last cluster.CounterStreak, server *cluster.Server, now time.Time) (cluster.CounterStreak, bool) {
 		votes := next.Ensemble.CompareZnodes(server)
 		return cluster.CounterStreak{At: now, Bad: countBad(last, votes)}, votes.IsOutvoted() || votes.IsConfirmed()
@@ -33,7 +33,7 @@ const burstSpacing = 2 * sampleSpacing
 // followDigests counts the bursts of digest mismatches that have set a ZooKeeper server apart from most. The leader
 // computes the digests, so if its own data is wrong, all other servers count mismatches and the leader counts none.
 // Only a comparison over the same period shows that, so all servers are sampled together.
-func followDigests(before map[string]cluster.CounterStreak, next *cluster.Snapshot) map[string]cluster.CounterStreak {
+func followDigests(before map[string]cluster.CounterStreak, next *cluster.Observed) map[string]cluster.CounterStreak {
 	if next.Ensemble == nil {
 		return nil
 	}

@@ -15,7 +15,7 @@ const stableTerm = 10 * time.Minute
 func followTerms(before map[string][]cluster.Term, next *cluster.Snapshot) map[string][]cluster.Term {
 	all := map[string][]cluster.Term{}
 	for role, current := range map[string]cluster.Term{
-		cluster.ElectedController: controllerTerm(next),
+		cluster.ElectedController: controllerTerm(&next.Observed),
 		cluster.ElectedZooKeeper:  zooKeeperTerm(next.Ensemble),
 	} {
 		if terms := addTerm(before[role], current, next); len(terms) > 0 {
@@ -56,7 +56,7 @@ func addTerm(terms []cluster.Term, current cluster.Term, s *cluster.Snapshot) []
 }
 
 // activeController prefers the leader of the KRaft quorum, because brokers do not name that controller.
-func activeController(s *cluster.Snapshot) cluster.Controller {
+func activeController(s *cluster.Observed) cluster.Controller {
 	if quorum, known := s.Quorum.Get(); known {
 		return cluster.Controller{ID: quorum.Leader, Exists: quorum.Leader >= 0, Named: true, Election: int64(quorum.Epoch)}
 	}
@@ -64,7 +64,7 @@ func activeController(s *cluster.Snapshot) cluster.Controller {
 	return active
 }
 
-func controllerTerm(s *cluster.Snapshot) cluster.Term {
+func controllerTerm(s *cluster.Observed) cluster.Term {
 	active := activeController(s)
 	if !active.Exists || !active.Named {
 		return cluster.Term{}

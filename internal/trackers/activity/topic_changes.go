@@ -44,9 +44,9 @@ type defaultChange struct {
 	seen  time.Time
 }
 
-// Update returns the events of a poll.
-func (c *TopicChanges) Update(s *cluster.Snapshot, owners config.Owners) []cluster.Event {
-	if c.known == nil || s.LostMetadata != nil {
+// Update returns the events of a poll. It forgets earlier polls if the cluster has lost its metadata.
+func (c *TopicChanges) Update(s *cluster.Observed, lost *cluster.LostMetadata, owners config.Owners) []cluster.Event {
+	if c.known == nil || lost != nil {
 		*c = TopicChanges{known: map[string]*knownTopic{}, defaults: map[string]defaultChange{}}
 	}
 	if !showsAllTopics(s) {

@@ -36,7 +36,7 @@ func (c *topicScene) poll(want string, topics ...cluster.Topic) {
 		c.edit(s)
 		c.edit = nil
 	}
-	clustertest.Equal(c.T, "events", eventTexts(c.changes.Update(s, nil)), want)
+	clustertest.Equal(c.T, "events", eventTexts(c.changes.Update(&s.Observed, s.LostMetadata, nil)), want)
 }
 
 func topicWith(name string, partitions int) cluster.Topic {

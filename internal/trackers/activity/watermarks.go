@@ -100,7 +100,7 @@ func (all Watermarks) check(metadata *cluster.TopicMetadata, ends map[cluster.Pa
 }
 
 // advance returns the watermarks after a poll. A watermark that needs a check stays until it has been checked.
-func (all Watermarks) advance(s *cluster.Snapshot, isChecked map[cluster.PartitionName]bool) Watermarks {
+func (all Watermarks) advance(s *cluster.Observed, isChecked map[cluster.PartitionName]bool) Watermarks {
 	metadata, _ := s.Metadata.Get()
 	next := make(Watermarks, len(all))
 	for name, old := range all {

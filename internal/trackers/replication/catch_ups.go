@@ -69,14 +69,14 @@ func measureLagging(s *cluster.Snapshot) map[int32]*laggingSizes {
 				all[id] = &laggingSizes{topics: map[string]cluster.TopicCopy{}}
 			}
 			if s.Summary.LaggingLinks[cluster.Link{Leader: p.Leader, Follower: id}] > 0 {
-				all[id].add(s, t, p, id)
+				all[id].add(&s.Observed, t, p, id)
 			}
 		}
 	}
 	return all
 }
 
-func (l *laggingSizes) add(s *cluster.Snapshot, t *cluster.Topic, p *cluster.Partition, broker int32) {
+func (l *laggingSizes) add(s *cluster.Observed, t *cluster.Topic, p *cluster.Partition, broker int32) {
 	copied, left, isKnown := MeasureCopy(s, cluster.NameOf(t, p), p.Leader, []int32{broker})
 	// Sizes are read at different times, and can show a gap where the offsets show none.
 	if isComplete(s, t, p, broker) {
@@ -159,13 +159,13 @@ func hasTopicAdvanced(old, cur cluster.TopicCopy) bool {
 }
 
 // hasStaleSizes reports whether the log directories of a broker cannot be read. It keeps its last sizes for some minutes.
-func hasStaleSizes(s *cluster.Snapshot, broker int32) bool {
+func hasStaleSizes(s *cluster.Observed, broker int32) bool {
 	isAtBroker := func(f cluster.Fault) bool { return f.Target == cluster.BrokerTarget(broker) }
 	return slices.ContainsFunc(s.Outcomes[cluster.SourceLogDirs].Faults, isAtBroker)
 }
 
 // MeasureCopy returns the size of some followers, and how much smaller they are than their leader.
-func MeasureCopy(s *cluster.Snapshot, name cluster.PartitionName, leader int32, followers []int32) (copied, left int64, known bool) {
+func MeasureCopy(s *cluster.Observed, name cluster.PartitionName, leader int32, followers []int32) (copied, left int64, known bool) {
 	whole, known := s.Broker(leader).ReplicaSize(name)
 	for _, id := range followers {
 		size, isKnown := s.Broker(id).ReplicaSize(name)

@@ -32,7 +32,7 @@ func stuckFollowers(previous, next *cluster.Snapshot) (since map[int32]time.Time
 			}
 			end, isKnown := next.Replication.LogEnds[cluster.ReplicaOf(t, p, id)]
 			before, wasKnown := previous.Replication.LogEnds[cluster.ReplicaOf(t, p, id)]
-			isCopying := wasKnown && end != before && !isComplete(next, t, p, id)
+			isCopying := wasKnown && end != before && !isComplete(&next.Observed, t, p, id)
 			since[id] = cmp.Or(since[id], previous.History.StuckSince[id], next.Finished)
 			// The first poll of a process continues from the state file.
 			isNew := !wasKnown && !previous.Finished.IsZero()
@@ -50,7 +50,7 @@ func stuckFollowers(previous, next *cluster.Snapshot) (since map[int32]time.Time
 }
 
 // isComplete reports whether a replica that is out of sync is known to have reached the high watermark.
-func isComplete(s *cluster.Snapshot, t *cluster.Topic, p *cluster.Partition, broker int32) bool {
+func isComplete(s *cluster.Observed, t *cluster.Topic, p *cluster.Partition, broker int32) bool {
 	end := s.Replication.LogEnds[cluster.ReplicaOf(t, p, broker)]
 	return end.Known() && p.End.Known() && !end.Before(p.End)
 }

@@ -151,7 +151,7 @@ func (all *isrEpisodes) isNew(link cluster.Link, last cluster.ISREpisode) bool {
 		return s.Finished.Sub(last.Last) >= cluster.ISRStep
 	default:
 		// A leader drops the partitions of one stall in several of its checks.
-		return s.Finished.Sub(last.Start) >= cluster.ReplicaLagTime(s)
+		return s.Finished.Sub(last.Start) >= cluster.ReplicaLagTime(&s.Observed)
 	}
 }
 

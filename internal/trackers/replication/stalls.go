@@ -12,7 +12,7 @@ const maxUnread = 2 * time.Minute
 
 // MinStall returns how long a follower must lack a message to be stalled. That is less than half of
 // replica.lag.time.max.ms and than the default poll interval, so that two polls are enough.
-func MinStall(s *cluster.Snapshot) time.Duration {
+func MinStall(s *cluster.Observed) time.Duration {
 	return min(cluster.ReplicaLagTime(s)*3/10, 9*time.Second)
 }
 
