@@ -85,6 +85,20 @@ func TestLost(t *testing.T) {
 	}
 }
 
+// A bootstrap address and the broker that advertises it share their connections.
+func TestLostBootstrapAddressNamesItsBroker(t *testing.T) {
+	f := newFakeBroker(t, emptyResponse)
+	client, losses := newClientWithLost(t, Options{})
+	broker := f.node(2)
+	bootstrap := broker
+	bootstrap.ID = -1
+	for _, n := range []Node{bootstrap, broker, bootstrap} {
+		mustProbe(t, client, n)
+	}
+	f.CloseConns()
+	wantLoss(t, losses, broker)
+}
+
 func TestCallsInterruptIdleWatch(t *testing.T) {
 	f := newFakeBroker(t, emptyResponse)
 	c, losses := newClientWithLost(t, Options{})
