@@ -27,9 +27,7 @@ type Observed struct {
 	Brokers           []Broker // sorted by ID
 	BrokersProbed     int      // probed addresses, including bootstrap addresses
 	BrokersResponding int      // probed addresses that responded
-	// Disconnected is when a broker last closed one of evenkeel's idle connections, or zero.
-	Disconnected time.Time
-	Bootstrap    Bootstrap
+	Bootstrap         Bootstrap
 
 	Controller Result[Controller]
 	// Unconfirmed is true if the metadata is used although no controller has confirmed it, because the release or

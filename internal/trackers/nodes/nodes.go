@@ -19,6 +19,7 @@ type record struct {
 
 	// registration is nil unless the node is a broker whose registration has been read.
 	registration *registration
+	shutdown     shutdown
 	trial        trial
 	uptime       uptime
 }

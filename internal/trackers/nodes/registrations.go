@@ -29,9 +29,6 @@ type registration struct {
 // refusal is the only sign of a quick restart without ZooKeeper.
 type refusal struct {
 	since time.Time
-	// mayHaveCrashed is true if a poll has read the ISRs meanwhile. After a controlled shutdown, that poll would have
-	// found the broker stopped, and the refusal would not decide.
-	mayHaveCrashed bool
 	// hasStopped is true if the broker has stopped replicating meanwhile, which a proxy for clients cannot cause.
 	hasStopped bool
 }
@@ -117,26 +114,23 @@ func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.
 	}
 	refused := r.refusal
 	if refused != nil {
-		refused.hasStopped = refused.hasStopped || hasLeftISR(t.previousPoll(), s, b.ID) || hasMissedFetch(s, b.ID)
+		refused.hasStopped = refused.hasStopped || hasLeftISR(t.previousPoll(), s, b.ID) || hasMissedFetch(s, b.ID, cluster.FetchTimeout)
 	}
-	switch {
-	case !cluster.KnowsISRs(s):
-	case isRefusing && refused != nil:
-		refused.mayHaveCrashed = true
-	case b.Probe.Answered():
-		r.refusal = nil
-		hasLed := r.led.Topic != ""
-		// If the broker has stayed the leader, a proxy or a firewall has refused the connection.
-		isSameTerm := r.followLeader(s, b.ID)
-		if refused != nil && !isSameTerm {
-			r.since = s.Finished
-			o.start = &start{stopped: refused.since, started: s.Finished, event: brokerEvent(b, "restarted")}
-			o.mayHaveCrashed = refused.mayHaveCrashed
-			if !hasLed && !refused.hasStopped {
-				o.start.isUncertain = true
-				o.start.event = brokerEvent(b, "may have restarted")
-			}
-		}
+	if !cluster.KnowsISRs(s) || !b.Probe.Answered() {
+		return
+	}
+	r.refusal = nil
+	hasLed := r.led.Topic != ""
+	// If the broker has stayed the leader, a proxy or a firewall has refused the connection.
+	isSameTerm := r.followLeader(s, b.ID)
+	if refused == nil || isSameTerm {
+		return
+	}
+	r.since = s.Finished
+	o.start = &start{stopped: refused.since, started: s.Finished, event: brokerEvent(b, "restarted")}
+	if !hasLed && !refused.hasStopped {
+		o.start.isUncertain = true
+		o.start.event = brokerEvent(b, "may have restarted")
 	}
 }
 
@@ -148,9 +142,9 @@ func hasLeftISR(previous, s *cluster.Snapshot, broker int32) bool {
 	return s.Summary.Load(broker).OutOfSync > previous.Summary.Load(broker).OutOfSync
 }
 
-// hasMissedFetch reports whether a broker has stopped copying the metadata log. After a quick restart, it is fenced and
-// out of the ISRs for only about a second, which polls can miss.
-func hasMissedFetch(s *cluster.Snapshot, broker int32) (hasMissed bool) {
+// hasMissedFetch reports whether a broker has not copied the metadata log for some period. After a quick restart, it is
+// fenced and out of the ISRs for only about a second, which polls can miss.
+func hasMissedFetch(s *cluster.Snapshot, broker int32, period time.Duration) (hasMissed bool) {
 	q, ok := s.Quorum.Get()
 	if !ok {
 		return false
@@ -160,7 +154,7 @@ func hasMissedFetch(s *cluster.Snapshot, broker int32) (hasMissed bool) {
 		if r.ID != broker || !r.Behind.Known() {
 			continue
 		}
-		if q.CaughtUpWithin(r, cluster.FetchTimeout) {
+		if q.CaughtUpWithin(r, period) {
 			return false
 		}
 		hasMissed = true
