@@ -144,7 +144,7 @@ clusters:
 	}
 	for i := range reflect.TypeFor[Rebalance]().NumField() {
 		field := reflect.ValueOf(want).Field(i)
-		if field.IsZero() {
+		if field.IsZero() && reflect.TypeFor[Rebalance]().Field(i).Tag.Get("yaml") != "-" {
 			t.Errorf("the test does not set %s", reflect.TypeFor[Rebalance]().Field(i).Name)
 		}
 	}

@@ -20,6 +20,7 @@ func (c Cluster) Digest() string {
 	c.ExternalURL = ""
 	c.AlertLabels = nil
 	c.SharesState = false
+	c.Rebalance.TrustsRestarts = false
 	if c.Shard.Whole() {
 		c.Shard = Shard{}
 	}

@@ -17,7 +17,10 @@ type Rebalance struct {
 	Mode Mode `yaml:"mode" choices:"off, dry_run, auto"`
 	// Settle is how long a replica must have been in sync, on a broker that was up, before it
 	// gets leadership back.
-	Settle         time.Duration `yaml:"settle"`
+	Settle time.Duration `yaml:"settle"`
+	// TrustsRestarts is true if settle is not set. Settle then does not apply after an orderly restart.
+	TrustsRestarts bool `yaml:"-" digest:"omitzero"`
+
 	BatchSize      int           `yaml:"batch_size" min:"1"` // partitions in one election
 	BatchPause     time.Duration `yaml:"batch_pause"`
 	Windows        []Window      `yaml:"windows"` // when leaders may be elected; none: always
@@ -26,6 +29,19 @@ type Rebalance struct {
 	// LockPath is the znode, or without ZooKeeper the group, with which instances coordinate; ""
 	// if there is only one.
 	LockPath string `yaml:"lock_path"`
+}
+
+const (
+	defaultSettle = 10 * time.Minute
+	// unsetSettle stands for a missing key until the configuration is complete. No file can contain it.
+	unsetSettle time.Duration = -1
+)
+
+func (r *Rebalance) complete() {
+	if r.Settle == unsetSettle {
+		r.Settle = defaultSettle
+		r.TrustsRestarts = true
+	}
 }
 
 // Excludes reports whether a broker must not become the leader of a topic's partitions.

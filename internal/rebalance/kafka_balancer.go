@@ -1,6 +1,7 @@
 package rebalance
 
 import (
+	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -34,12 +35,27 @@ func isImbalanceRecurring(s *cluster.Snapshot) bool {
 	return p != nil && p.Recurrence != nil
 }
 
+const idElect advice.ID = "elect"
+
+// electAdvice suggests the elect command, unless planned work would make it refuse.
+func electAdvice(s *cluster.Snapshot) advice.Advice {
+	isAvailable := func(broker int32) bool { return !cluster.InMaintenance(s, cluster.NodeName(broker)) }
+	switch {
+	case s.IsPaused:
+		return askAndResume
+	case len(s.History.Electable) > 0 && !slices.ContainsFunc(s.History.Electable, isAvailable):
+		return advice.Do("await maintenance", "Wait until the maintenance of the preferred leaders has ended.")
+	default:
+		return advice.Do(idElect, "Run evenkeel elect. It first checks that this is safe, and names anything that you have to fix or wait for.")
+	}
+}
+
 // BalancerOutlook returns the outlook if evenkeel does not elect leaders by itself. Kafka's own balancer gets its turn
 // first. After that, the elect command checks whether an election is safe, and names whatever blocks it. There is no
 // advice unless the snapshot shows an imbalance.
 func BalancerOutlook(s *cluster.Snapshot) cluster.ElectionOutlook {
 	isImbalanced := cluster.KnowsISRs(s) && s.History.Imbalanced > 0
-	elect := advice.Do("elect", "Run evenkeel elect. It first checks that this is safe, and names anything that you have to fix or wait for.")
+	elect := electAdvice(s)
 	o := cluster.ElectionOutlook{Reason: "Kafka normally moves leaders back within five minutes"}
 	switch {
 	case isBalancerOff(s):
@@ -54,9 +70,11 @@ func BalancerOutlook(s *cluster.Snapshot) cluster.ElectionOutlook {
 		o.Advice = elect
 	case isImbalanceRecurring(s):
 		o.Advice = advice.Do("check lost leadership", "Check the logs of the preferred leaders to find out why they keep losing leadership.")
-	case s.IsSinglePoll:
-		// Without a state file, a command never learns how long the imbalance has lasted.
-		o.Advice = advice.Do("await balancer or elect", "Wait for Kafka. If the leaders are not back after five minutes, run evenkeel elect.")
+	case !elect.Has(idElect):
+		o.Advice = elect
+	// Without a state file, a command never learns how long the imbalance has lasted.
+	case s.IsSinglePoll, s.BrokerConfigs.LeaderRebalance == nil:
+		o.Advice = advice.Do("await balancer or elect", "If Kafka's own balancer is off, or the leaders are not back after five minutes, run evenkeel elect.")
 	default:
 		o.Advice = advice.Do("await balancer", "Wait for Kafka. No action is needed yet.")
 	}

@@ -87,6 +87,7 @@ func (w *world) join(b *modelBroker) {
 		b.registered = true
 		b.session = w.sessions
 		b.since = w.now
+		b.isCatchingUp = true
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 const modelClusters = 400
@@ -36,6 +38,10 @@ func TestRebalanceModel_Mutants(t *testing.T) {
 		expectNoticed(t, ClusterUnstable, func(m *model) { m.partitionRules = slices.DeleteFunc(slices.Clone(m.partitionRules), isUnstable) })
 	})
 	t.Run("short settle time", func(t *testing.T) { expectNoticed(t, Settling, func(m *model) { m.policy.Settle -= time.Minute }) })
+	t.Run("an explicit settle is skipped", func(t *testing.T) { expectNoticed(t, Settling, func(m *model) { m.policy.TrustsRestarts = true }) })
+	t.Run("crashes are trusted", func(t *testing.T) {
+		expectNoticed(t, Settling, func(m *model) { m.showRestart = func(r *cluster.Restart) { r.IsSuspect = false } })
+	})
 	t.Run("old snapshots", func(t *testing.T) { expectNoticed(t, MetadataUnavailable, func(m *model) { m.policy.MaxAge *= 4 }) })
 }
 

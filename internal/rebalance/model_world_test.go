@@ -40,6 +40,9 @@ type modelBroker struct {
 	since                       time.Duration // of the registration
 	lagging                     bool          // its replicas fall behind
 	expelled                    bool          // the controller has seen that it is gone
+	// restarts contains those after which it has been in sync. isCatchingUp is true before that.
+	restarts     []cluster.Restart
+	isCatchingUp bool
 }
 
 func (b *modelBroker) in() bool { return b.registered && !b.fenced }
@@ -117,6 +120,13 @@ func (w *world) react() {
 			w.reactPartition(p)
 		}
 	}
+}
+
+// endRestart records the restart of a broker that has caught up. Every third one was a crash.
+func (b *modelBroker) endRestart(now time.Time) {
+	b.isCatchingUp = false
+	r := cluster.Restart{Stopped: now.Add(-time.Minute), Started: now, Ended: now, IsSuspect: b.session%3 == 0}
+	b.restarts = append(slices.Clip(b.restarts), r)
 }
 
 func (w *world) reactPartition(p *modelPartition) {

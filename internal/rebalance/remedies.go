@@ -14,9 +14,8 @@ var (
 	repairLock = advice.Do("repair lock", "Restore evenkeel's access to the election lock. "+
 		"Without ZooKeeper, the __consumer_offsets topic must accept writes, and evenkeel's user needs DESCRIBE on it and READ on the group that rebalance.lock_path names. "+
 		`If this is the only instance, you can set rebalance.lock_path to "" instead.`)
-	askAndResume    = advice.Do("resume", "Find out whether the pause is still needed. If it is not, run evenkeel resume.")
-	grantPermission = advice.Do("grant election permission", "Grant the missing permission to evenkeel's user. "+
-		"evenkeel can take up to an hour to notice it, unless you restart evenkeel.")
+	askAndResume     = advice.Do("resume", "Find out whether the pause is still needed. If it is not, run evenkeel resume.")
+	grantPermission  = advice.Do("grant election permission", "Grant the missing permission to evenkeel's user.")
 	repairController = advice.Do("repair controller", "Fix the problem with the controller first. "+
 		"If evenkeel check does not report one, check the controller's log (controller.log) for errors.")
 	repairBrokers = advice.Do("repair brokers", "Get the replicas back in sync first. evenkeel check shows which broker needs attention, and what to do.")
@@ -27,7 +26,7 @@ var (
 	liftExclusion = advice.Do("lift exclusion", "If the exclusion is no longer needed, lift it with evenkeel exclude BROKER --for=0s, "+
 		"or change rebalance.exclude_brokers or rebalance.topics.")
 	repairLeader  = advice.Do("repair preferred leader", "Fix the broker's own problem before it gets more leaders. evenkeel check or the alert's runbook shows how.")
-	awaitSettling = advice.Do("await settling", "Wait until evenkeel has seen the preferred leaders stay healthy for the rebalance.settle period.")
+	awaitSettling = advice.Do("await settling", "Wait until evenkeel has seen the preferred leaders stay healthy for long enough (rebalance.settle).")
 	awaitBackoff  = advice.Do("await backoff", "Check the broker's log to find out why it keeps losing leadership. "+
 		"evenkeel will try again by itself, at the time shown on the Elections page.")
 )

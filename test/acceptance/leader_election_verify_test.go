@@ -86,14 +86,14 @@ func TestRebalanceElections_RestartWithDefaults(t *testing.T) {
 	p := start(t, "--cluster.name=c", brokers)
 	p.waitForMetrics("the first poll", time.Minute, `kafka_broker_leader_imbalance_ratio{broker="0"} 0`)
 	must(t, c.Broker(0).Restart(t.Context()))
-	p.awaitImbalanceAdvice("Wait for Kafka")
+	p.awaitImbalanceAdvice("not back after five minutes")
 	if _, out, _ := run(t, "check", brokers); !strings.Contains(out, "Kafka normally moves leaders back") {
 		t.Errorf("check: %s", out)
 	}
 	p.waitFor("Kafka has moved the leaders back", 7*time.Minute, func() error {
 		page, err := p.get("/clusters/c/elections")
 		must(t, err)
-		if strings.Contains(page, "blocked") || strings.Contains(page, "evenkeel elect") {
+		if strings.Contains(page, "blocked") || strings.Contains(page, "Run evenkeel elect") {
 			t.Fatalf("the Elections page: %s", page)
 		}
 		problems := p.status().Troubles

@@ -60,7 +60,7 @@ func (l *life) approvesRestart(a arguments) bool {
 func (l *life) electsAsAnnounced(arguments) bool {
 	var elections struct{ Clusters [1]api.Rebalance }
 	l.evenkeel.must(json.Unmarshal([]byte(l.evenkeel.get("/api/v1/elections")), &elections))
-	announced := elections.Clusters[0].Blocked[0].Until
+	announced := elections.Clusters[0].NextElection
 	l.wait(time.Until(announced) + 2*l.settings.interval)
 	return !announced.IsZero() && !l.ElectionRequested.Before(announced)
 }

@@ -2,13 +2,27 @@ package lives
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"slices"
 	"time"
 )
 
+const removeSettle = "remove the settle key"
+
 var windowSteps = []step{
+	{text: removeSettle, do: reload(func(s *settings, _ arguments) { s.lacksSettle = true })},
 	{text: "open a daily election window in DEADLINE for DURATION", do: reload(func(s *settings, a arguments) {
 		s.window = electionWindow{opens: time.Now().Add(a.duration("DEADLINE")).Truncate(time.Minute), length: a.duration("DURATION")}
 	})},
+}
+
+// addDefaultSettle lets half of the lives run without a settle key.
+func addDefaultSettle(seed uint64, steps []string) []string {
+	if rand.New(rand.NewPCG(seed, 175)).IntN(2) == 0 {
+		return steps
+	}
+	// Some openings have to be the first step.
+	return slices.Insert(steps, 1, removeSettle)
 }
 
 // electionWindow is the only entry of rebalance.windows, unless it is zero.
