@@ -13,20 +13,9 @@ import (
 // lazyMap describes its topics or groups on demand, so that only one of them has to be in memory.
 type lazyMap[T any] map[string]func() T
 
-func collect[T any](lazy lazyMap[T]) map[string]T {
-	if lazy == nil {
-		return nil
-	}
-	all := make(map[string]T, len(lazy))
-	for name, describe := range lazy {
-		all[name] = describe()
-	}
-	return all
-}
-
 // writeDetails writes a Cluster with all details as JSON. Topics and groups are limited to an owner, unless it is empty.
 func writeDetails(w io.Writer, s *cluster.Snapshot, owner string) error {
-	c := DescribeSnapshot(s, false)
+	c := DescribeSnapshot(s)
 	addSmallDetails(&c, s)
 	topics := describeTopics(s)
 	groups := describeGroups(s)
