@@ -12,7 +12,6 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/trackers/lag"
 	"github.com/evenkeel/evenkeel/test/util/clustertest"
 	"github.com/evenkeel/evenkeel/test/util/simulation"
 )
@@ -101,7 +100,7 @@ func (c *turns) advance() {
 func (c *turns) read() {
 	lookups := c.analysis.Lookups()
 	if !c.isCommand {
-		lookups = lag.WithNextPoll(lookups)
+		lookups.HasNextPoll = true
 	}
 	c.last = c.analysis.Update(c.reader.Read(c.t.Context(), cluster.TriggerInterval, lookups)).Snapshot
 	c.reader.Observe(c.last)

@@ -8,7 +8,7 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll/round"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
-	"github.com/evenkeel/evenkeel/internal/trackers/lag"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/timeline"
 )
 
 // dropUnsupported ends the searches on old releases, which have no timestamps, and in logs in tiered storage, which the
@@ -35,7 +35,7 @@ func (r *leaderSearch) dropUnsupported(ctx context.Context) {
 }
 
 func (r *leaderSearch) skip(s logSearch) {
-	r.found = append(r.found, lag.TimestampOffset{Topic: s.topic, Partition: s.partition, Unsupported: true})
+	r.found = append(r.found, timeline.TimestampOffset{Topic: s.topic, Partition: s.partition, Unsupported: true})
 }
 
 // addLocal adds those searches to the pending ones whose logs the leader has on its own disk. That takes only DESCRIBE

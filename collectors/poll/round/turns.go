@@ -18,7 +18,7 @@ const (
 // Each name has its turn once in a period, at its own time, so that all polls have the same share. A command reads all.
 func (r *Round) HasTurn(name string) bool {
 	// With a long interval, a value from an extra poll in between would be shown for too long.
-	if !r.Lookups.HasNextPoll() || r.Config.Poll.Interval >= MaxReuse {
+	if !r.Lookups.HasNextPoll || r.Config.Poll.Interval >= MaxReuse {
 		return true
 	}
 	period := min(pollsPerTurn*r.Config.Poll.Interval, MaxReuse)

@@ -18,6 +18,6 @@
 // nothing changes. A group that is behind is lagging unless it is unused or its schedule excuses it.
 //
 // A stage gets its own state and what it reads, and imports only earlier stages and window. It returns what later stages
-// need, and sets its fields of the snapshot's group. What the state file contains is in [GroupMemory] and [SavedLog].
+// need, and sets its fields of the snapshot's group. What the state file contains is in [GroupMemory] and [timeline.SavedLog].
 // What only this process knows is in history.
 package lag

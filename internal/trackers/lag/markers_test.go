@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/trackers/lag/timeline"
 	"github.com/evenkeel/evenkeel/test/util/clustertest"
 )
 
@@ -23,9 +24,9 @@ func newMarkerTest(t *testing.T, records int, apart time.Duration) *trackerTest 
 		steady(f.now.Add(markerPause), 3600, time.Second).times,
 	)}
 	f.beforePoll = func() { f.end(0, log.end(f.now)) }
-	f.lookUp = func(at time.Time) TimestampOffset {
+	f.lookUp = func(at time.Time) timeline.TimestampOffset {
 		offset, written := log.since(at, f.now)
-		return TimestampOffset{Offset: offset, Timestamp: written}
+		return timeline.TimestampOffset{Offset: offset, Timestamp: written}
 	}
 	return f
 }

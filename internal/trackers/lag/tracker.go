@@ -25,16 +25,6 @@ const (
 	minGroupRetention = 5 * time.Minute
 )
 
-// The poll and the state file know these types of the timeline only through this package.
-type (
-	// Search finds out when some messages of one log were written.
-	Search = timeline.Search
-	// TimestampOffset is the response to a lookup of a Search.
-	TimestampOffset = timeline.TimestampOffset
-	// SavedLog is what the state file contains of the logs of a topic.
-	SavedLog = timeline.SavedLog
-)
-
 // OffsetLookups contains the offsets that the next poll should query in addition to log start and end offsets, to
 // learn more about lagging groups. Both maps are by topic and partition.
 type OffsetLookups struct {
@@ -44,21 +34,12 @@ type OffsetLookups struct {
 	// PastEpochs returns the leader epochs whose ends to ask for, by partition, once the high watermarks of a topic have
 	// been read. It may be nil.
 	PastEpochs func(*cluster.Topic) map[int32]int32
+	// HasNextPoll is true if another poll will follow, so that a search may wait for it.
+	HasNextPoll bool
 
 	// tracker knows which ages are missing; see [Searches]. It may be nil.
 	tracker *Tracker
-	// hasNextPoll is true if another poll will follow, so that a search may wait for it.
-	hasNextPoll bool
 }
-
-// WithNextPoll returns the lookups of a process that keeps polling.
-func WithNextPoll(lookups OffsetLookups) OffsetLookups {
-	lookups.hasNextPoll = true
-	return lookups
-}
-
-// HasNextPoll reports whether another poll will follow.
-func (l OffsetLookups) HasNextPoll() bool { return l.hasNextPoll }
 
 // Tracker evaluates the consumer groups of consecutive snapshots. It is not safe for concurrent use.
 type Tracker struct {
@@ -101,7 +82,7 @@ func (t *Tracker) Lookups() OffsetLookups {
 
 // Searches returns a search for each log that has unread messages of unknown age, by topic and partition. The snapshot
 // must have its offsets.
-func Searches(lookups OffsetLookups, s *cluster.Snapshot) map[string]map[int32]*Search {
+func Searches(lookups OffsetLookups, s *cluster.Snapshot) map[string]map[int32]*timeline.Search {
 	metadata, ok := s.Metadata.Get()
 	if !ok {
 		return nil
@@ -124,8 +105,8 @@ func Searches(lookups OffsetLookups, s *cluster.Snapshot) map[string]map[int32]*
 		m := t.memories[g.Name]
 		isRestored := m != nil && m.Known.Before(cmp.Or(t.clock.Started, plan.Read.Finished))
 		reader := timeline.Reader{
-			MayWait:      lookups.hasNextPoll && g.Members > 0,
-			IsRestored:   lookups.hasNextPoll && isRestored,
+			MayWait:      lookups.HasNextPoll && g.Members > 0,
+			IsRestored:   lookups.HasNextPoll && isRestored,
 			OldestUnread: cmp.Or(t.histories[g.Name], &empty).commits.OldestUnread,
 		}
 		for i := range g.Topics {
@@ -137,7 +118,7 @@ func Searches(lookups OffsetLookups, s *cluster.Snapshot) map[string]map[int32]*
 
 // Observe evaluates the groups of a new snapshot and sets the related fields of Group and Commit. It must be called
 // before the snapshot is published. The results are the responses to its [Searches].
-func (t *Tracker) Observe(s *cluster.Snapshot, results []TimestampOffset) {
+func (t *Tracker) Observe(s *cluster.Snapshot, results []timeline.TimestampOffset) {
 	t.lookups = OffsetLookups{LastStable: map[string]map[int32]bool{}, Since: map[string]map[int32]time.Time{}}
 	t.lastRead = s.Outcomes[cluster.SourceOffsets].Started
 	metadata, ok := s.Metadata.Get()
@@ -324,7 +305,9 @@ func (t *Tracker) forget(now time.Time, isMissing func(name string) bool, groups
 }
 
 // Logs returns the log history that has to survive a restart, by topic.
-func (t *Tracker) Logs() map[string]SavedLog { return t.logs.Save(t.previous, t.clock.Interval) }
+func (t *Tracker) Logs() map[string]timeline.SavedLog {
+	return t.logs.Save(t.previous, t.clock.Interval)
+}
 
 // Memory returns what has to survive a restart, by group. The caller owns the map, but must not change the maps and
 // slices of a group.
@@ -355,7 +338,7 @@ func (t *Tracker) limitSaved(deleted []string) {
 }
 
 // Restore restores what Memory and Logs have returned in an earlier process. It must be called before the first Observe.
-func (t *Tracker) Restore(groups map[string]GroupMemory, logs map[string]SavedLog) {
+func (t *Tracker) Restore(groups map[string]GroupMemory, logs map[string]timeline.SavedLog) {
 	t.logs = timeline.NewLogs(logs)
 	for name, m := range groups {
 		t.memories[name] = &m
