@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/util/lazymap"
 )
 
 // A stored day has only this many topics, owners, and owners of each alert. It keeps those with the most time.
@@ -65,7 +67,7 @@ func (d *day) add(p *Poll, elapsed millis) {
 	case Unknown:
 	}
 	for _, topic := range p.Topics {
-		set(&d.Topics, topic, d.Topics[topic]+elapsed)
+		d.Topics = lazymap.Put(d.Topics, topic, d.Topics[topic]+elapsed)
 	}
 	// An owner's time counts once, however many groups are lagging. It is their own if that is true of any group.
 	hasOwnLag := map[string]bool{}
@@ -77,7 +79,7 @@ func (d *day) add(p *Poll, elapsed millis) {
 		if isOwn {
 			lag = lagTotal{Own: elapsed}
 		}
-		set(&d.Lag, owner, d.Lag[owner].plus(lag))
+		d.Lag = lazymap.Put(d.Lag, owner, d.Lag[owner].plus(lag))
 	}
 	for _, a := range p.Firing {
 		d.addAlert(a, alertTotal{Firing: elapsed})
@@ -86,8 +88,8 @@ func (d *day) add(p *Poll, elapsed millis) {
 
 func (d *day) addAlert(a Alert, more alertTotal) {
 	byOwner := d.Alerts[a.Name]
-	set(&byOwner, a.Owner, byOwner[a.Owner].plus(more))
-	set(&d.Alerts, a.Name, byOwner)
+	byOwner = lazymap.Put(byOwner, a.Owner, byOwner[a.Owner].plus(more))
+	d.Alerts = lazymap.Put(d.Alerts, a.Name, byOwner)
 }
 
 // trimmed returns a copy within the limits. The alerts of dropped owners still count for the cluster.
@@ -114,7 +116,7 @@ func (d *day) trimmed() *day {
 func largest[V any](all map[string]V, limit int, size func(V) millis) (kept map[string]V) {
 	names := largestFirst(all, size)
 	for _, name := range names[:min(len(names), limit)] {
-		set(&kept, name, all[name])
+		kept = lazymap.Put(kept, name, all[name])
 	}
 	return kept
 }
@@ -123,12 +125,4 @@ func largestFirst[V any](all map[string]V, size func(V) millis) []string {
 	return slices.SortedFunc(maps.Keys(all), func(a, b string) int {
 		return cmp.Or(cmp.Compare(size(all[b]), size(all[a])), cmp.Compare(a, b))
 	})
-}
-
-// set creates the map if it is nil.
-func set[V any](m *map[string]V, key string, value V) {
-	if *m == nil {
-		*m = map[string]V{}
-	}
-	(*m)[key] = value
 }

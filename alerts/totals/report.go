@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/util/lazymap"
 )
 
 const (
@@ -150,11 +152,11 @@ func (l *Ledger) sum(from, to time.Time, owner string) *day {
 		sum.Unreachable += d.Unreachable
 		sum.LacksOwners = sum.LacksOwners || d.LacksOwners
 		for topic, outage := range d.Topics {
-			set(&sum.Topics, topic, sum.Topics[topic]+outage)
+			sum.Topics = lazymap.Put(sum.Topics, topic, sum.Topics[topic]+outage)
 		}
 		for name, lag := range d.Lag {
 			if isSelected(name) {
-				set(&sum.Lag, name, sum.Lag[name].plus(lag))
+				sum.Lag = lazymap.Put(sum.Lag, name, sum.Lag[name].plus(lag))
 			}
 		}
 		for alert, byOwner := range d.Alerts {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/util/lazymap"
 )
 
 // defaultNames matches the names of default state files. Its group is the port.
@@ -215,10 +216,7 @@ func (f *File) copyFrom(other *File, c config.Cluster) bool {
 		saved.Alerts = f.Cluster(c.Name).Alerts
 		saved.Rebalance.WasOnlyMember = false
 		f.Update(c.Name, true, func(own *Cluster) { *own = saved })
-		if f.records.copiedFrom == nil {
-			f.records.copiedFrom = map[string]string{}
-		}
-		f.records.copiedFrom[c.Name] = other.path
+		f.records.copiedFrom = lazymap.Put(f.records.copiedFrom, c.Name, other.path)
 		return true
 	}
 	for _, saved := range other.clusters {

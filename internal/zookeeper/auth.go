@@ -10,6 +10,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/util/lazymap"
 	"github.com/evenkeel/evenkeel/internal/util/retry"
 )
 
@@ -115,8 +116,5 @@ func (a *authenticator) remember(made attempt, err error) {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.denied == nil {
-		a.denied = map[attempt]retry.Backoff{}
-	}
-	a.denied[made] = retry.Backoff{Err: err, Due: time.Now().Add(deniedPause)}
+	a.denied = lazymap.Put(a.denied, made, retry.Backoff{Err: err, Due: time.Now().Add(deniedPause)})
 }

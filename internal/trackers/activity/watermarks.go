@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/util/lazymap"
 )
 
 const (
@@ -67,10 +68,7 @@ func (all Watermarks) of(t *cluster.Topic) []watermark {
 func (all Watermarks) pastEpochs(t *cluster.Topic) (epochs map[int32]int32) {
 	for id, w := range all.of(t) {
 		if p := t.Partition(int32(id)); p != nil && w.needsCheck(p) && !w.awaitsMetadata(p) {
-			if epochs == nil {
-				epochs = map[int32]int32{}
-			}
-			epochs[p.ID] = w.epoch()
+			epochs = lazymap.Put(epochs, p.ID, w.epoch())
 		}
 	}
 	return epochs
