@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/netip"
 	"slices"
 	"strings"
 	"syscall"
@@ -147,4 +148,25 @@ func IsOutOfResources(err error) bool {
 func IsClosed(err error) bool {
 	return slices.ContainsFunc([]error{io.EOF, io.ErrUnexpectedEOF, syscall.ECONNRESET, syscall.ECONNABORTED, syscall.EPIPE},
 		func(end error) bool { return errors.Is(err, end) })
+}
+
+// CheckNetwork returns an error unless an address is in one of the networks, or there are none.
+func CheckNetwork(remote net.Addr, networks []string) error {
+	if len(networks) == 0 {
+		return nil
+	}
+	address, err := netip.ParseAddrPort(remote.String())
+	if err != nil {
+		return err
+	}
+	for _, network := range networks {
+		prefix, err := netip.ParsePrefix(network)
+		if err != nil {
+			return err
+		}
+		if prefix.Contains(address.Addr().Unmap()) {
+			return nil
+		}
+	}
+	return fmt.Errorf("%s is not in kafka.sasl.networks, so no credentials were sent", address.Addr())
 }
