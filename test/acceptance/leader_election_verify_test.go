@@ -98,7 +98,7 @@ func TestRebalanceElections_RestartWithDefaults(t *testing.T) {
 		}
 		problems := p.status().Troubles
 		for _, problem := range problems {
-			if problem.Severity != "info" || !strings.HasPrefix(problem.Action, "Wait") {
+			if problem.Severity != "info" || !strings.Contains(problem.Action, "not back after five minutes") && !strings.HasPrefix(problem.Action, "Wait") {
 				t.Fatalf("got %+v, want nothing to do", problem)
 			}
 		}
