@@ -44,25 +44,26 @@ func brokerSteps(c *testbed.Cluster, w *evenkeel) []step {
 		},
 		{
 			name: "Start broker 0 again.",
-			page: "/brokers",
-			look: "Its replicas catch up, but it leads no partitions.",
+			page: "/elections",
+			look: "Its replicas catch up, but it leads no partitions. After a crash, evenkeel waits ten minutes before it moves them back.",
 			do:   c.Broker(0).Start,
 			done: func(v status) bool {
 				return v.leaders() == "1 1" && v.isr() == "2 2" && v.status(0) == "alive" && v.ratio(0) == 1
 			},
 		},
 		{
-			name: "Let evenkeel elect the preferred leaders (rebalance.mode: auto).",
-			page: "/elections",
-			look: "Once broker 0 has been stable (here 5 s, by default 10 minutes), it gets its partitions back.\n" +
-				"   Reloading the changed configuration resets the counters.",
-			do:   func(context.Context) error { return w.enableElections() },
+			name: "Skip that wait, and elect the preferred leaders now.",
+			page: "/brokers",
+			look: "Broker 0 gets one partition as a trial, and then the rest.",
+			do: func(ctx context.Context) error {
+				return w.command(ctx, "elect", "--skip-settle", "--wait=2m", "--yes")
+			},
 			done: func(v status) bool { return v.leaders() == "0 1" && v.ratio(0) == 0 && v.isHealthy() },
 		},
 	}
 }
 
-// maintenanceSteps restart broker 1 while elections are on.
+// maintenanceSteps restart broker 1 in an orderly way, so that its leaders return without a wait.
 func maintenanceSteps(c *testbed.Cluster, w *evenkeel) []step {
 	return []step{
 		{
@@ -78,8 +79,9 @@ func maintenanceSteps(c *testbed.Cluster, w *evenkeel) []step {
 		},
 		{
 			name: "Start broker 1 again, and end its maintenance.",
-			page: "/history",
-			look: "The command waits until the broker is in sync. The broker then gets its partitions back.",
+			page: "/elections",
+			look: "The command waits until the broker is in sync. The restart was orderly, so with --rebalance.mode=auto\n" +
+				"   its leaders then return by themselves.",
 			do: func(ctx context.Context) error {
 				if err := c.Broker(1).Start(ctx); err != nil {
 					return err
