@@ -62,7 +62,10 @@ func (e *evaluation) trustedRestart(broker int32) (last cluster.Restart, isTrust
 	if !found || !last.IsOrderly() {
 		return last, false
 	}
-	// An orderly restart right after a crash does not make up for it.
+	// An orderly restart does not make up for a failed trial, another problem or a crash shortly before it.
+	if last.Stopped.Sub(e.m.Observer.brokers[broker].hadProblem) < e.p.Settle {
+		return last, false
+	}
 	isRecentFailure := func(r cluster.Restart) bool { return !r.IsOrderly() && last.Stopped.Sub(r.Ended) < e.p.Settle }
 	return last, !slices.ContainsFunc(e.s.Restarts[node], isRecentFailure)
 }

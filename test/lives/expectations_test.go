@@ -41,6 +41,7 @@ var expectations = []step{
 		return len(slices.DeleteFunc(slices.Clone(l.Brokers), mayLead)) == a.count("NUMBER")
 	}),
 	expect("no election so far", func(l *life, _ arguments) bool { return l.ElectionRequested.IsZero() }),
+	expect("no election in the last DURATION", func(l *life, a arguments) bool { return time.Since(l.ElectionRequested) >= a.duration("DURATION") }),
 	expect("an election at the announced time", (*life).electsAsAnnounced),
 	expect("a yes for broker BROKER", func(l *life, a arguments) bool {
 		return mayRoll(pollOnce(l.t, l.Cluster), int32(a.count("BROKER")))
@@ -61,7 +62,7 @@ func (l *life) electsAsAnnounced(arguments) bool {
 	var elections struct{ Clusters [1]api.Rebalance }
 	l.evenkeel.must(json.Unmarshal([]byte(l.evenkeel.get("/api/v1/elections")), &elections))
 	announced := elections.Clusters[0].NextElection
-	l.wait(time.Until(announced) + 2*l.settings.interval)
+	l.waitExactly(time.Until(announced) + 2*l.settings.interval)
 	return !announced.IsZero() && !l.ElectionRequested.Before(announced)
 }
 
