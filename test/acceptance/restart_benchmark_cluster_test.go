@@ -194,7 +194,9 @@ func (c *benchmarkCluster) elected() map[rebalance.Partition]int {
 func (c *benchmarkCluster) recordedRestarts() map[string][]cluster.Restart {
 	c.t.Helper()
 	c.evenkeel.stop()
-	text, err := os.ReadFile(filepath.Join(c.stateDir, "state.json"))
+	// The default state file is named after the port.
+	port := c.evenkeel.url[strings.LastIndexByte(c.evenkeel.url, ':')+1:]
+	text, err := os.ReadFile(filepath.Join(c.stateDir, "state-"+port+".json"))
 	must(c.t, err)
 	var saved struct {
 		Clusters map[string]struct{ Restarts map[string][]cluster.Restart }
