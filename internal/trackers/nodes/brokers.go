@@ -19,6 +19,8 @@ func (t *Tracker) observeBrokers(s *cluster.Snapshot) (all []observation) {
 		t.followRegistration(&o, s, b)
 		o.status = brokerStatus(s, b)
 		o.followShutdown(s, b)
+		// A broker that runs out of memory may drop out of the ISRs first, and lose its session just as it ends.
+		o.mayHaveCrashed = o.mayHaveCrashed || wasLagging(t.previousPoll(), b.ID, s.Finished)
 		if r := o.ongoing(); r != nil && o.start == nil && o.registration != nil {
 			o.hasKeptRunning = o.started.Before(r.Stopped) && o.registration.since.Before(r.Stopped)
 		}
@@ -44,6 +46,12 @@ func brokerStatus(s *cluster.Snapshot, b *cluster.Broker) status {
 
 // previousPoll is empty before the first poll of a process.
 func (t *Tracker) previousPoll() *cluster.Snapshot { return cmp.Or(t.previous, &cluster.Snapshot{}) }
+
+// wasLagging reports whether a broker has been out of sync for longer than a controlled shutdown explains.
+func wasLagging(previous *cluster.Snapshot, broker int32, now time.Time) bool {
+	lag, isLagging := previous.History.CatchUps[broker]
+	return isLagging && !lag.CannotCopy && now.Sub(lag.Since) > cluster.ShutdownPeriod
+}
 
 // sharesISR reports whether a broker is in an ISR together with another one.
 func sharesISR(s *cluster.Snapshot, broker int32) bool {
