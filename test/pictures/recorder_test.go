@@ -66,7 +66,7 @@ func (r *recorder) must(err error) {
 const configuration = `
 state_file: %q
 %s
-clusters: [{name: %s, %s, rebalance: {mode: auto, lock_path: ""}%s}]
+clusters: [{name: %s, %s, rebalance: {mode: auto, settle: 10m, lock_path: ""}%s}]
 `
 
 // watch starts an evenkeel for a cluster, until the end of the test. Settings are top-level keys of its configuration.
