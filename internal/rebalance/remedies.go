@@ -12,7 +12,7 @@ var (
 	repairMetadata = advice.Do("repair metadata", "Fix what is keeping evenkeel from reading the cluster metadata. "+
 		"For Kafka versions before 2.4, set zookeeper.servers.")
 	repairLock = advice.Do("repair lock", "Restore evenkeel's access to the election lock. "+
-		"Without ZooKeeper, the __consumer_offsets topic must accept writes, and evenkeel's user needs DESCRIBE on it and READ on the group that rebalance.lock_path names. "+
+		"Without ZooKeeper, the __consumer_offsets topic must accept writes, and evenkeel's user needs READ on the group that rebalance.lock_path names. "+
 		`If this is the only instance, you can set rebalance.lock_path to "" instead.`)
 	askAndResume     = advice.Do("resume", "Find out whether the pause is still needed. If it is not, run evenkeel resume.")
 	grantPermission  = advice.Do("grant election permission", "Grant the missing permission to evenkeel's user.")
