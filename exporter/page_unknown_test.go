@@ -83,26 +83,20 @@ func TestPageMarksWhatIsCarriedOver(t *testing.T) {
 	expect(t, e, "/clusters/a/topics/t", readers, "UTC: no broker answers.", "!UTC: An old fault")
 }
 
-func TestPageDatesRestartAnswers(t *testing.T) {
+// The page may have older configs than check --restart, so it must not approve what the command could refuse.
+func TestPageApprovesNoRestart(t *testing.T) {
 	e := newExporter(t, oneCluster, Options{})
 	publishPoll(e.watchers[0], &problems.Tracker{}, time.Now(), false, 1, 1, 2)
-	healthy := e.watchers[0].LastComplete()
-	publish := func(oldest time.Time, isOutdated bool) {
-		s := new(*healthy)
-		s.ConfigAge.Oldest = oldest
-		s.ConfigAge.IsOutdated = isOutdated
-		e.watchers[0].Handle(analysis.Result{Snapshot: s})
+	for path, broker := range map[string]string{"/": "ID", "/clusters/a/brokers": "ID", "/clusters/a/brokers/1": "1"} {
+		expect(t, e, path, `<span class="">no known obstacle<`, "evenkeel check --restart "+broker+"<", "!>yes")
 	}
-	publish(time.Time{}, false)
-	expect(t, e, "/", ">yes<", "!configs from")
-	read := time.Now().Add(-3 * time.Minute).UTC()
-	publish(read, false)
-	for _, path := range []string{"/", "/clusters/a/brokers", "/clusters/a/brokers/1"} {
-		expect(t, e, path, "yes, by configs from "+read.Format("15:04"), "!>yes<")
+	for _, path := range []string{"/", "/clusters/a/risks"} {
+		expect(t, e, path, `<b class="">no topic is known to be affected<`, "!keep working")
 	}
-	expect(t, e, "/clusters/a/risks", "Based on topic configs from "+read.Format("15:04"))
-	publish(read, true)
-	expect(t, e, "/clusters/a/brokers", "could not be read again", "!>yes")
+	outdated := new(*e.watchers[0].LastComplete())
+	outdated.ConfigAge.IsOutdated = true
+	e.watchers[0].Handle(analysis.Result{Snapshot: outdated})
+	expect(t, e, "/clusters/a/brokers", "could not be read again", "!no known obstacle")
 }
 
 func TestPageDeniesNoGroupIfSomeWereSkipped(t *testing.T) {

@@ -112,8 +112,6 @@ type BrokerConfigs struct {
 
 // ConfigAge says how old the values of min.insync.replicas are.
 type ConfigAge struct {
-	// Oldest is when the oldest one was read. It is zero if none is from an earlier poll.
-	Oldest time.Time
 	// IsOutdated is true if a restart check has asked for all topic configs, and some have not been read since.
 	IsOutdated bool
 }

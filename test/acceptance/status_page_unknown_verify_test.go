@@ -35,7 +35,7 @@ func TestExporterPage_ShowsNothingOldAsCurrent(t *testing.T) {
 		b.waitForText(time.Minute, want...)
 		b.checkWidth()
 	}
-	visit("", "yes, by configs from ", "Based on topic configs from ")
+	visit("", "no known obstacle", "evenkeel check --restart")
 	checkLostConnection(b, p)
 
 	// The cached value would last for five minutes.

@@ -98,7 +98,7 @@ alerts: {evaluate: true}
 	if n := evaluate[int](l.wide, "document.querySelectorAll('.tile .line[d^=M]').length"); n != 6 {
 		t.Errorf("%d figures have a chart, want 6", n)
 	}
-	if n := strings.Count(evaluate[string](l.wide, "document.getElementById('brokers').innerText"), "yes"); n != 3 {
+	if n := strings.Count(evaluate[string](l.wide, "document.getElementById('brokers').innerText"), "no known obstacle"); n != 3 {
 		t.Errorf("%d of 3 brokers can be restarted", n)
 	}
 	checkKeyboard(l.wide)
@@ -138,7 +138,7 @@ alerts: {evaluate: true}
 	must(t, c.ZooKeeper(2).Kill())
 	l.waitForText("ZooKeeper has no quorum", "unknown", "was 3 at ")
 	l.phone.checkFirstScreen("critical")
-	if text := evaluate[string](l.wide, "document.getElementById('brokers').innerText"); strings.Contains(text, "yes") {
+	if text := evaluate[string](l.wide, "document.getElementById('brokers').innerText"); strings.Contains(text, "no known obstacle") {
 		t.Errorf("brokers can be restarted although nothing is known about them:\n%s", text)
 	}
 	for _, b := range []*tab{l.wide, l.phone, l.plain, l.other} {

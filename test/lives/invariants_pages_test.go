@@ -27,14 +27,12 @@ func (l *life) checkCarriedOver() {
 		return
 	}
 	carried := slices.DeleteFunc(slices.Concat(s.Problems, s.RiskFindings()), func(p cluster.Problem) bool { return p.Observed })
-	unread := fmt.Sprint(s.Reachable(), s.Registrations.OK(), s.Metadata.OK(), s.Groups.OK(), s.ConfigAge.Oldest.IsZero(), len(carried))
+	unread := fmt.Sprint(s.Reachable(), s.Registrations.OK(), s.Metadata.OK(), s.Groups.OK(), len(carried))
 	if unread == l.texts.unread {
 		return
 	}
 	l.texts.unread = unread
-	if !s.ConfigAge.Oldest.IsZero() {
-		l.refuteOnPage("/brokers", regexp.MustCompile(`>yes</span>`))
-	}
+	l.refuteOnPage("/brokers", regexp.MustCompile(`>yes|<span class="good"`))
 	if !s.Reachable() {
 		l.refuteOnPage("", regexp.MustCompile(`No lasting risks found`))
 		for _, path := range []string{"/risks", "/groups", "/groups/billing"} {
