@@ -137,6 +137,8 @@ type ReplicaHistory struct {
 	NewStalls []Link
 	// IsLeaderBlamed says whether the present lag of a link counts for its leader.
 	IsLeaderBlamed map[Link]bool
+	// OutlastsRestart says whether a link has stayed stuck since its follower has returned and caught up with other leaders.
+	OutlastsRestart map[Link]bool
 	// BrokenLinks have replicated nothing for the built-in delay of KafkaUnderReplicated, and neither broker alone is
 	// to blame. They are sorted.
 	BrokenLinks []Link

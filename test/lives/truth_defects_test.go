@@ -50,6 +50,8 @@ func (t *truth) observeDefects() {
 		}
 		for _, id := range p.Replicas {
 			add(!slices.Contains(p.ISR, id), p.Topic.Name, p.ID, "lacks", id)
+			// A link that has broken while its follower was down only fails when the follower returns.
+			add(t.failsToFetch(p, t.Brokers[id]), p.Topic.Name, p.ID, "cannot be fetched by", id)
 		}
 		add(t.IsUnderMinISR(p), p.Topic.Name, "rejects writes")
 		add(t.IsUnderMinISR(p) && len(p.Replicas) < p.Topic.MinISR, p.Topic.Name, "has too few replicas")
@@ -75,6 +77,15 @@ func (t *truth) observeDefects() {
 	if isUnread || mayBeOutdated || t.electedUnclean.Equal(now) {
 		d.noticed = now.Add(time.Minute + t.settings.interval)
 	}
+}
+
+// failsToFetch reports whether a running follower cannot reach the leader of a partition.
+func (t *truth) failsToFetch(p *partition, follower *broker) bool {
+	if !t.HasLeader(p) || p.Leader == follower.ID || !follower.Serves() {
+		return false
+	}
+	leader := t.Brokers[p.Leader]
+	return leader.IsIsolated || leader.CutFrom == follower || follower.CutFrom == leader
 }
 
 func (t *truth) defectsOf(n node) map[string]bool {

@@ -98,9 +98,11 @@ const minStuck = time.Minute
 // hasStuckPartitions reports whether the out-of-sync replicas of a link's follower have stopped copying, while the link
 // has gone on to replicate other partitions. A slow or broken link would not tell them apart.
 func hasStuckPartitions(s *cluster.Snapshot, link cluster.Link) bool {
-	since, isStuck := s.History.StuckSince[link.Follower]
-	if !isStuck || s.Finished.Sub(since) < minStuck {
-		return false
-	}
-	return s.History.WorkingLinks[link].After(since)
+	return isStuck(s, link.Follower) && s.History.WorkingLinks[link].After(s.History.StuckSince[link.Follower])
+}
+
+// isStuck reports whether the out-of-sync replicas of a follower have copied nothing for minStuck.
+func isStuck(s *cluster.Snapshot, follower int32) bool {
+	since, isKnown := s.History.StuckSince[follower]
+	return isKnown && s.Finished.Sub(since) >= minStuck
 }
