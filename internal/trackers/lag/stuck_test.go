@@ -1,6 +1,7 @@
 package lag
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -48,5 +49,43 @@ func TestStallBeforeBacklog(t *testing.T) {
 			f.produce(1000)
 			clustertest.Equal(t, "in the backlog", f.polls(3*windowSlots, func() { f.commits[0]++ }).Verdict.Status, c.want)
 		})
+	}
+}
+
+// The objective is shorter than the window, so the window still has commits when the group misses it.
+func TestHungGroupStaysStalled(t *testing.T) {
+	for lagInPolls := range int64(2 * windowSlots) {
+		f := newTrackerTest(t)
+		f.group.MaxLag = 2 * interval
+		read := func() {
+			f.produce(10)
+			f.commits[0] += 10
+			f.commits[1] += 10
+		}
+		f.polls(int(lagInPolls)+1, func() { f.produce(10) })
+		f.polls(2*windowSlots, read)
+		// The further behind the group was, the longer a pause may last, up to half a window.
+		f.polls(min(int(lagInPolls)+1, windowSlots/2-1), func() { f.produce(10) })
+		for i := range 2 * windowSlots {
+			f.produce(10)
+			clustertest.Equal(t, fmt.Sprintf("%d polls behind, poll %d", lagInPolls, i), f.poll().Verdict.Status, cluster.StatusStalled)
+		}
+		clustertest.Equal(t, "after a commit", f.polls(1, read).Verdict.Status, cluster.StatusSlow)
+	}
+}
+
+func TestOverloadedGroupDoesNotStallBetweenCommits(t *testing.T) {
+	f := newTrackerTest(t)
+	f.group.MaxLag = 2 * interval
+	for i := range 5 * windowSlots {
+		f.produce(10)
+		// Now and then, a batch takes longer than a poll interval.
+		if i%7 != 6 {
+			f.commits[0] += 4
+			f.commits[1] += 4
+		}
+		if status := f.poll().Verdict.Status; status.IsStuck() {
+			t.Errorf("poll %d: got %s", i, status)
+		}
 	}
 }

@@ -410,7 +410,9 @@ func TestRecoveryLastsUntilObjectiveIsMet(t *testing.T) {
 	}
 	f.speeds = times(1, 0)
 	f.writes = times(1, 0)
-	f.run(2 * interval)
+	for range window.Slots / 2 {
+		clustertest.Equal(t, "called slow while it hangs", f.poll().Verdict.Status == cluster.StatusSlow, false)
+	}
 	clustertest.Equal(t, "hung", f.poll().Verdict.Status, cluster.StatusStalled)
 
 	f = start()

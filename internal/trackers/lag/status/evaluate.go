@@ -31,10 +31,9 @@ type topicHistory struct {
 type findings struct {
 	Result
 	awaitsTurn turns
-	// worst is the worst rule that has matched.
-	worst        *rule
-	reason       string
-	steadyReason string
+	// worst is the worst rule that has matched, and figures describe its partitions.
+	worst   *rule
+	figures figures
 	// stalled contains all partitions with that status.
 	stalled []cluster.PartitionName
 	// oneShort is how many stalled partitions have exactly one unread message.
@@ -115,9 +114,12 @@ func (s *Status) observePartition(g *Input, t *commits.Topic, p *commits.Partiti
 	if isScaledUp {
 		w.startTrendAfter(g.Elapsed - sinceScaledUp)
 	}
-	w.missesObjective = g.MaxLag > 0 && g.Ages.Of(p).Least > g.MaxLag+t.RetryDelay
+	w.age = g.Ages.Of(p).Least
+	w.missesObjective = g.MaxLag > 0 && w.age > g.MaxLag+t.RetryDelay
 	// The age limits the time, in case the group has committed while evenkeel did not run.
-	w.withoutCommit = min(p.SinceCommit, g.Ages.Of(p).Least)
+	w.withoutCommit = min(p.SinceCommit, w.age)
+	checkpoints := h.checkpoints[p.ID]
+	w.hasCheckpoint = len(checkpoints) > 0
 	r := w.matchRule()
 	h.standstills.record(p, r)
 	result := f.Of(p)
@@ -125,7 +127,6 @@ func (s *Status) observePartition(g *Input, t *commits.Topic, p *commits.Partiti
 	result.IsFallingBehind = r == &ruleSlow
 	result.TrendStart = w.TrendStart
 	result.IsFromFewerMembers = isScaledUp && w.TrendStart == 0
-	checkpoints := h.checkpoints[p.ID]
 	isBetweenCommits := !t.IsUnread && s.isBetweenCommits(g, p, checkpoints)
 	if isBetweenCommits && r.yieldsToCheckpoints() {
 		r = w.matchCheckpoints(g, p, checkpoints, r)
@@ -204,22 +205,30 @@ func (f *findings) add(r *rule, p cluster.PartitionName, w *observation, g *Inpu
 	}
 	if f.worst == nil || r.rank < f.worst.rank {
 		f.worst = r
-		f.reason = r.reason(*w, g.Elapsed)
-		f.steadyReason = f.reason
-		if r.steadyReason != nil {
-			f.steadyReason = r.steadyReason(*w, g.Clock)
-		}
+		f.figures = figures{}
 		f.matches = f.matches[:0]
 	}
-	if r == f.worst && r.status != cluster.StatusOK {
+	if r != f.worst {
+		return
+	}
+	if r.status != cluster.StatusOK {
 		f.matches = append(f.matches, p)
+	}
+	// A healthy group only needs the figures of one partition.
+	if r.status != cluster.StatusOK || f.figures.partitions == 0 {
+		f.figures.add(w, g.Elapsed)
 	}
 }
 
 // describe returns the reason for the worst status, with the partitions that it applies to.
 func (f *findings) describe(g *Input, change rateChange) (reason, steadyReason string) {
+	reason = f.worst.reason(f.figures)
 	if f.worst.status == cluster.StatusOK {
-		return f.reason, ""
+		return reason, ""
+	}
+	steadyReason = reason
+	if f.worst.steadyReason != nil {
+		steadyReason = f.worst.steadyReason(f.figures, g.Now)
 	}
 	partitions := f.matches
 	if f.worst.status == cluster.StatusStalled {
@@ -234,8 +243,8 @@ func (f *findings) describe(g *Input, change rateChange) (reason, steadyReason s
 		owners = describeOwners(g, partitions)
 	}
 	odd := f.odd.describe()
-	reason = humanize.JoinReasons(where+": "+f.reason+owners, odd)
-	steadyReason = humanize.JoinReasons(where+": "+f.steadyReason+owners, odd)
+	reason = humanize.JoinReasons(where+": "+reason+owners, odd)
+	steadyReason = humanize.JoinReasons(where+": "+steadyReason+owners, odd)
 	if f.worst == &ruleSlow && !f.rates.isUnknown {
 		reason += f.rates.describe(change)
 		steadyReason = humanize.JoinReasons(steadyReason, change.String())

@@ -22,6 +22,10 @@ type observation struct {
 	missesObjective bool
 	// withoutCommit is for how long messages have waited without a commit. It may be longer than the window.
 	withoutCommit time.Duration
+	// age is the lower bound for the age of the oldest unread message.
+	age time.Duration
+	// hasCheckpoint is true if the last commit came after a long pause.
+	hasCheckpoint bool
 }
 
 // matchRule returns the first rule that matches. It has the status of the group for the partition.
@@ -38,18 +42,46 @@ func (w *observation) matchRule() *rule {
 	}
 	r := w.matchRuleWithCommits()
 	// With an objective that is shorter than the window, a group may be lagging although it has lately kept up.
-	switch {
-	case r == &ruleSlow && w.Members == 0 && w.Points[len(w.Points)/2].Committed == w.Last().Committed:
-		// The first half of the window still has the last commits of a group that has stopped.
-		return &ruleStopped
-	case r != &ruleKeepsUp || !w.missesObjective:
-		return r
-	case w.isRecovering():
-		return w.matchDecreasingRule()
-	case w.IsPausing():
+	if r == &ruleKeepsUp && w.missesObjective {
+		r = w.matchRuleBehindObjective()
+	}
+	// The window still has the last commits of a group that has stopped.
+	if r.status.IsReading() && w.hasStopped(r) {
 		return w.matchStuckRule()
+	}
+	return r
+}
+
+// matchRuleBehindObjective handles a group that has read all that existed at the start of the window, but misses its
+// objective.
+func (w *observation) matchRuleBehindObjective() *rule {
+	switch {
+	case w.LagDecreases() && w.GainsBetweenCommits():
+		return w.matchDecreasingRule()
+	case w.lagOnlyGrew():
+		return &ruleSlow
 	default:
 		return &ruleBehind
+	}
+}
+
+// hasStopped reports whether a group has stopped committing, although it matches a rule for groups that are reading.
+func (w *observation) hasStopped(r *rule) bool {
+	switch {
+	case !w.isCommitOverdue():
+		return false
+	case w.withoutCommit > w.age/2:
+		// The pause explains more of the lag than the speed of the group does.
+		return true
+	case r.status == cluster.StatusCatchingUp:
+		// A member that is working through a backlog reads its partitions in turns.
+		return false
+	case w.hasCheckpoint && w.Members != 0:
+		// The member may be working through another long batch.
+		return false
+	default:
+		// A group that was already far behind gets half a window.
+		return w.IsFull() && w.Points[window.Slots/2].Committed == w.Last().Committed
 	}
 }
 
@@ -91,7 +123,7 @@ func (w *observation) matchRuleWithCommits() *rule {
 		return &ruleKeepsUp
 	case !w.IsFull():
 		return &ruleTooFewPoints
-	case w.lagOnlyGrew(), !keepsUp && !w.LagDecreases():
+	case !keepsUp && !w.LagDecreases():
 		return &ruleSlow
 	case !keepsUp:
 		return w.matchDecreasingRule()
@@ -118,10 +150,6 @@ func (w *observation) matchDecreasingRule() *rule {
 		return &ruleOvertaken
 	}
 	return &ruleCatchingUp
-}
-
-func (w *observation) duration(now time.Duration) time.Duration {
-	return (now - w.Points[0].At).Round(time.Second)
 }
 
 // hasMovedBack reports whether any commit was lower than the one before it, even if the group has made up for that.
@@ -161,38 +189,26 @@ func (w *observation) startTrendAfter(at time.Duration) {
 	}
 }
 
-// describeLags returns the last and the first lag of a group that has committed in the window. Its members may have left
-// since, so no reason says that it is committing.
-func describeLags(w observation, _ time.Duration) string {
-	when := "now"
-	if w.Checkpoints != nil {
-		when = "after the last commit"
-	}
-	points := w.Trend()
-	first := points[0]
-	last := points[len(points)-1]
-	return fmt.Sprintf("the lag is %s %s, and was %s about %s earlier",
-		messages(last.Lag()), when, humanize.Count(first.Lag()), humanize.Duration(last.At-first.At))
-}
-
 // blockedByTransaction reports whether the group has committed everything before the last
 // stable offset, except for transaction markers.
 func (w *observation) blockedByTransaction() bool {
 	return w.HasOpenTransaction() && w.LastStable.Int()-w.Last().Committed <= window.MaxMarkers
 }
 
-// isRecovering reports whether the commits keep lowering the lag, and the next one is not overdue.
-func (w *observation) isRecovering() bool {
+// isCommitOverdue reports whether messages have waited without a commit for more polls than earlier in the window.
+func (w *observation) isCommitOverdue() bool {
 	var pause, longestPause int
 	for i, p := range w.Points[1:] {
-		if p.Committed == w.Points[i].Committed {
+		before := w.Points[i]
+		switch {
+		case p.Committed != before.Committed:
+			longestPause = max(longestPause, pause)
+			pause = 0
+		case before.Lag() > 0:
 			pause++
-			continue
 		}
-		longestPause = max(longestPause, pause)
-		pause = 0
 	}
-	return pause <= longestPause && w.LagDecreases() && w.GainsBetweenCommits()
+	return pause > longestPause
 }
 
 // sinceCommit returns for how long the committed offset is known to have been the same.
@@ -204,19 +220,18 @@ func (w *observation) sinceCommit(now time.Duration) time.Duration {
 	return max(now-w.Points[i].At, w.withoutCommit)
 }
 
-// rule assigns a status. The reason is a function because it is needed only for the worst
-// of possibly many thousand partitions.
+// rule assigns a status. The reason is a function because it is needed only for the worst rule of a group.
 type rule struct {
 	status       cluster.GroupStatus
 	commitStatus cluster.CommitStatus
 	// rank orders the rules like GroupStatuses, and 0 is the worst. It leaves room for a rule between two statuses.
 	rank   int
-	reason func(w observation, now time.Duration) string
+	reason func(f figures) string
 	// steadyReason is the reason without figures that change with every poll. It is nil if the reason has none.
-	steadyReason func(w observation, clock *window.Clock) string
+	steadyReason func(f figures, now time.Time) string
 }
 
-func newRule(status cluster.GroupStatus, reason func(w observation, now time.Duration) string) rule {
+func newRule(status cluster.GroupStatus, reason func(f figures) string) rule {
 	return rule{status: status, commitStatus: cluster.CommitStatusOf(status), rank: 2 * slices.Index(cluster.GroupStatuses, status), reason: reason}
 }
 
@@ -228,27 +243,25 @@ func outranking(r rule) rule {
 
 // steadily returns the rule with a constant steadyReason.
 func (r rule) steadily(text string) rule {
-	r.steadyReason = func(observation, *window.Clock) string { return text }
+	r.steadyReason = func(figures, time.Time) string { return text }
 	return r
 }
 
 // newStuckRule returns a rule whose reason has a placeholder for how long the group has not committed.
 func newStuckRule(status cluster.GroupStatus, format string) rule {
-	r := newRule(status, func(w observation, now time.Duration) string {
-		return fmt.Sprintf(format, "for "+humanize.Duration(w.sinceCommit(now)))
+	r := newRule(status, func(f figures) string {
+		return fmt.Sprintf(format, "for "+humanize.Duration(f.withoutCommit))
 	})
-	r.steadyReason = func(w observation, clock *window.Clock) string {
-		return fmt.Sprintf(format, "since "+humanize.InUTC(clock.Now.Add(-w.sinceCommit(clock.Elapsed))))
+	r.steadyReason = func(f figures, now time.Time) string {
+		return fmt.Sprintf(format, "since "+humanize.InUTC(now.Add(-f.withoutCommit)))
 	}
 	return r
 }
 
 const whyAhead = "beyond the end of the log: messages were lost, the topic was recreated, or the offset was copied from another cluster"
 
-func messages(n int64) string { return humanize.Plural(int(n), "message", "messages") }
-
-func fixedReason(text string) func(observation, time.Duration) string {
-	return func(observation, time.Duration) string { return text }
+func fixedReason(text string) func(figures) string {
+	return func(figures) string { return text }
 }
 
 var (
@@ -258,30 +271,17 @@ var (
 		fixedReason("the partition contains messages and is assigned to a member, but the group has not committed an offset, so its lag is unknown"),
 	)
 	ruleNeverCommitted = newRule(cluster.StatusStalled, fixedReason("messages have arrived, but the group has never committed an offset for it"))
-	ruleAhead          = newRule(cluster.StatusAhead, func(w observation, _ time.Duration) string {
-		p := w.Last()
-		return fmt.Sprintf("the committed offset %d is %s %s", p.Committed, humanize.Count(p.Committed-p.End), whyAhead)
-	}).steadily("the committed offset is " + whyAhead)
-	ruleNoLag = newRule(cluster.StatusOK, fixedReason("no lag"))
+	ruleAhead          = newRule(cluster.StatusAhead, describeAhead).steadily("the committed offset is " + whyAhead)
+	ruleNoLag          = newRule(cluster.StatusOK, fixedReason("no lag"))
 
-	ruleInvisible = newRule(cluster.StatusUnknown, func(w observation, _ time.Duration) string {
-		reason := humanize.Plural(int(w.Last().Lag()), "unread record may be a transaction marker", "unread records may be transaction markers") +
-			" or part of an aborted transaction, which consumers skip"
-		// The members of a share group acknowledge messages instead of committing offsets.
-		if w.Last().Lag() == 1 && !w.IsShared {
-			reason += ", or the application may be committing the offset of the last processed message instead of the next one"
-		}
-		return reason
+	ruleInvisible = newRule(cluster.StatusUnknown, describeInvisible)
+	ruleCaughtUp  = newRule(cluster.StatusOK, func(f figures) string {
+		return "the lag was 0 within the last " + humanize.Duration(f.observed)
 	})
-	ruleCaughtUp = newRule(cluster.StatusOK, func(w observation, now time.Duration) string {
-		return "the lag was 0 within the last " + humanize.Duration(w.duration(now))
-	})
-	ruleTooFewPoints = newRule(cluster.StatusUnknown, func(w observation, now time.Duration) string {
-		return fmt.Sprintf("lag of %s, observed for only %s", messages(w.Last().Lag()), humanize.Duration(w.duration(now)))
+	ruleTooFewPoints = newRule(cluster.StatusUnknown, func(f figures) string {
+		return fmt.Sprintf("lag of %s, observed for only %s", messages(f.lag), humanize.Duration(f.observed))
 	}).steadily("evenkeel has not observed it for long enough")
-	ruleBlocked = newRule(cluster.StatusBlocked, func(w observation, _ time.Duration) string {
-		return fmt.Sprintf("an open transaction is blocking %s starting at offset %d", messages(w.Last().End-w.LastStable.Int()), w.LastStable.Int())
-	}).steadily("an open transaction is blocking the messages")
+	ruleBlocked        = newRule(cluster.StatusBlocked, describeBlocked).steadily("an open transaction is blocking the messages")
 	ruleUnknownMembers = newStuckRule(cluster.StatusUnknown, "no new commits %s, and the group members are unknown")
 	ruleStopped        = newStuckRule(cluster.StatusStopped, "no member is consuming it, and there have been no new commits %s")
 	ruleStalled        = newStuckRule(cluster.StatusStalled, "no new commits %s")
@@ -293,9 +293,7 @@ var (
 	ruleBetweenCommits = newRule(cluster.StatusOK, fixedReason("the group commits infrequently, and its next commit is not overdue"))
 	ruleAwaitsCommit   = newRule(cluster.StatusUnknown, fixedReason("the group commits infrequently, so its speed is not known yet"))
 
-	ruleRewound = newRule(cluster.StatusRewound, func(w observation, _ time.Duration) string {
-		return fmt.Sprintf("the committed offset moved back to %d, and the lag is %s", w.Last().Committed, messages(w.Last().Lag()))
-	}).steadily("the committed offset moved back")
+	ruleRewound    = newRule(cluster.StatusRewound, describeRewound).steadily("the committed offset moved back")
 	ruleKeepsUp    = newRule(cluster.StatusOK, fixedReason("the group is keeping up with the producers"))
 	ruleSlow       = newRule(cluster.StatusSlow, describeLags).steadily("the lag is not decreasing")
 	ruleBehind     = newRule(cluster.StatusSlow, fixedReason("the last commits came later than the objective allows"))

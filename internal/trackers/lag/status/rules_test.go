@@ -41,6 +41,13 @@ func from(start int64, points []window.Point) []window.Point {
 	return points
 }
 
+func figuresOf(now time.Duration, partitions ...observation) (f figures) {
+	for i := range partitions {
+		f.add(&partitions[i], now)
+	}
+	return f
+}
+
 func TestWindowEvaluate(t *testing.T) {
 	for _, c := range []struct {
 		name   string
@@ -60,7 +67,7 @@ func TestWindowEvaluate(t *testing.T) {
 
 		{"no consumers", observation{Points: run(fixed(40), fixed(50))}, cluster.StatusStopped, ""},
 		{"no consumers, growing lag", observation{Points: run(fixed(40), rising(50, 5))}, cluster.StatusStopped, ""},
-		{"stopped within the window", observation{Points: run(func(i int64) int64 { return 40 + min(i, 2)*5 }, rising(50, 5))}, cluster.StatusStopped, ""},
+		{"stopped within the window", observation{Points: run(func(i int64) int64 { return 40 + min(i, 2)*5 }, rising(60, 5))}, cluster.StatusStopped, ""},
 		{"slow without members", observation{Points: run(func(i int64) int64 { return 40 + i/2 }, rising(50, 5))}, cluster.StatusSlow, ""},
 		{"commits without members", observation{Points: run(rising(40, 10), rising(50, 10))}, cluster.StatusOK, ""},
 		{"hanging consumer", observation{Points: run(fixed(40), rising(50, 5)), Members: 2}, cluster.StatusStalled, "2 min"},
@@ -93,10 +100,41 @@ func TestWindowEvaluate(t *testing.T) {
 		{"rewound", observation{Points: append(run(fixed(50), fixed(50))[:10], window.Point{At: 10 * interval, Committed: 5, End: 50}), Members: 1}, cluster.StatusRewound, " 5"},
 		{"rewound and caught up", observation{Points: append(run(fixed(50), fixed(50))[:9], pointsOf([2]int64{5, 50}, [2]int64{50, 50})...), Members: 1}, cluster.StatusOK, ""},
 
-		{"slower than the producer", observation{Points: run(rising(90, 5), rising(100, 10)), Members: 1}, cluster.StatusSlow, ""},
+		{"slower than the producer", observation{Points: run(rising(40, 5), rising(100, 10)), Members: 1}, cluster.StatusSlow, ""},
+		{"short lag that grows", observation{Points: run(rising(90, 9), rising(100, 10)), Members: 1}, cluster.StatusOK, ""},
+		{"short lag that misses the objective", observation{Points: run(rising(90, 9), rising(100, 10)), Members: 1, missesObjective: true}, cluster.StatusSlow, " 20 "},
+		{"slow, four polls without a commit", observation{Points: run(func(i int64) int64 { return min(i, 6) }, rising(100, 10)), Members: 1}, cluster.StatusSlow, ""},
+		{"slow, in another long batch", observation{Points: run(func(i int64) int64 { return min(i, 1) }, rising(100, 10)), Members: 1, hasCheckpoint: true}, cluster.StatusSlow, ""},
+		{"stopped after a long batch", observation{Points: run(func(i int64) int64 { return min(i, 1) }, rising(100, 10)), hasCheckpoint: true}, cluster.StatusStopped, ""},
+		{
+			"short pause in a short window",
+			observation{Points: pointsOf([2]int64{40, 50}, [2]int64{50, 60}, [2]int64{50, 70}), Members: 1, missesObjective: true},
+			cluster.StatusSlow,
+			"",
+		},
+		{"slow, five polls without a commit", observation{Points: run(func(i int64) int64 { return min(i, 5) }, rising(100, 10)), Members: 1}, cluster.StatusStalled, "75 s"},
+		{
+			"misses the objective between its usual commits",
+			observation{
+				Points: run(func(i int64) int64 { return 100 + i/3*30 }, rising(101, 10)), Members: 1, missesObjective: true,
+				age: 20 * time.Second, withoutCommit: interval,
+			},
+			cluster.StatusSlow,
+			"",
+		},
+		{
+			"misses the objective after an idle period and one commit",
+			observation{
+				Points: run(func(i int64) int64 { return 100 + i/9*5 }, func(i int64) int64 { return 100 + max(i-8, 0)*10 }), Members: 1, missesObjective: true,
+				age: 25 * time.Second, withoutCommit: interval,
+			},
+			cluster.StatusStalled,
+			"",
+		},
 		{"constant lag", observation{Points: run(rising(0, 10), rising(5000, 10)), Members: 1}, cluster.StatusSlow, ""},
 		{"dip in a constant lag", observation{Points: run(rising(0, 10), func(i int64) int64 { return 5000 + 10*i - 5*(i%10/8) }), Members: 1}, cluster.StatusSlow, ""},
 		{"decreasing lag", observation{Points: run(rising(0, 100), rising(5000, 10)), Members: 1}, cluster.StatusCatchingUp, ""},
+		{"decreasing lag, then five polls without a commit", observation{Points: run(func(i int64) int64 { return min(i, 5) * 100 }, fixed(5000)), Members: 1}, cluster.StatusCatchingUp, ""},
 		{"decreasing lag, rare commits", observation{Points: run(func(i int64) int64 { return i / 4 * 400 }, rising(5000, 10)), Members: 1}, cluster.StatusCatchingUp, ""},
 
 		{"messages deleted", observation{Points: from(50, run(fixed(40), fixed(50))), Members: 1}, cluster.StatusOK, ""},
@@ -115,7 +153,7 @@ func TestWindowEvaluate(t *testing.T) {
 				now = c.w.Points[n-1].At
 			}
 			got := c.w.matchRule()
-			reason := got.reason(c.w, now)
+			reason := got.reason(figuresOf(now, c.w))
 			clustertest.Equal(t, "status ("+reason+")", got.status, c.want)
 			if !strings.Contains(reason, c.reason) || reason == "" {
 				t.Errorf("got reason %q, want one with %q", reason, c.reason)
@@ -134,7 +172,7 @@ func TestOneUnreadRecordHasTwoCauses(t *testing.T) {
 		"a share group": {observation{Points: run(fixed(49), fixed(50)), IsShared: true}, "!last processed message"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			clustertest.WantText(t, ruleInvisible.reason(c.w, 0), "transaction marker", c.want)
+			clustertest.WantText(t, ruleInvisible.reason(figuresOf(0, c.w)), "transaction marker", c.want)
 		})
 	}
 }
