@@ -128,7 +128,7 @@ func (t *Throughput) Measure(g *Input, buffer *Buffer) *cluster.Capacity {
 	changed := g.Rebalancing.Changed
 	g.HasNewMembers = g.Now.Sub(changed) < 2*g.WindowLength()
 	var measured *cluster.Capacity
-	if g.Verdict.Status.IsReading() && g.Protocol != cluster.GroupTypeShare && changed.Before(g.Now) {
+	if g.isReadingBacklog() && g.Protocol != cluster.GroupTypeShare && changed.Before(g.Now) {
 		measured = t.observe(g, buffer)
 	} else {
 		*t = Throughput{}
@@ -137,6 +137,15 @@ func (t *Throughput) Measure(g *Input, buffer *Buffer) *cluster.Capacity {
 		return g.Previous
 	}
 	return measured
+}
+
+// isReadingBacklog reports whether the commits of a group may show the speed of its members. That begins before the
+// group counts as slow, so that the result is ready sooner.
+func (g *Input) isReadingBacklog() bool {
+	if g.Verdict.Status != cluster.StatusOK {
+		return g.Verdict.Status.IsReading()
+	}
+	return g.Age > g.Resolution() && !g.Statuses.HasCheckpoints
 }
 
 // keepsCapacity reports whether the capacity from before a restart still stands for one that cannot be measured yet.
@@ -164,6 +173,9 @@ func (t *Throughput) observe(g *Input, buffer *Buffer) *cluster.Capacity {
 	for id, l := range loads {
 		t.record(g, id, l)
 		l.speed = steadySpeed(g, t.commits[id])
+	}
+	if g.Verdict.Status == cluster.StatusOK {
+		return nil
 	}
 	c := t.judge(g, slices.Collect(maps.Values(loads)), flows)
 	if c != nil {

@@ -243,6 +243,18 @@ func TestCapacityNeedsSteadyMembersAndTraffic(t *testing.T) {
 	f.expect("messages were deleted", time.Minute, "none")
 }
 
+// The members are measured as soon as they have a backlog, but a group that keeps up gets no verdict.
+func TestMeasurementStartsBeforeGroupIsSlow(t *testing.T) {
+	f := newCapacityTest(t, []int64{10, 10, 1, 1}, times(2, 30))
+	f.run(time.Hour)
+	f.writes = []int64{90, 90, 1, 1}
+	f.expect("a surge", 5*time.Minute, "none", "hot_partition[0 1]")
+
+	f = newCapacityTest(t, times(2, 100), times(2, 90))
+	f.expect("a short lag that grows", 20*time.Minute, "none")
+	f.expect("it is longer than the window", 10*time.Minute, "none", "too_few_partitions[0 1]")
+}
+
 func TestNumberWaitsForSpreadKeys(t *testing.T) {
 	f := newCapacityTest(t, []int64{70, 2, 2, 2, 2, 2}, times(2, 25))
 	f.run(time.Hour)
