@@ -58,6 +58,8 @@ type Tracker struct {
 	hadAllGroups bool
 	hadOldGroups bool
 	wereUnread   map[string]error
+	// hasListedGroups is true once all coordinators have answered in one snapshot.
+	hasListedGroups bool
 	// hadPartitions contains the number of partitions of each topic in that snapshot.
 	hadPartitions map[string]int
 }
@@ -136,6 +138,12 @@ func (t *Tracker) Observe(s *cluster.Snapshot, results []timeline.TimestampOffse
 	}
 	t.advance(s.Finished)
 	t.chooseOffsetStorage(found)
+	hasAllGroups := !slices.Contains(s.UnreadGroupPartitions(), true)
+	t.hasListedGroups = t.hasListedGroups || hasAllGroups
+	// A missing group may consume any topic. Without its log history, only the producers' clocks could date its messages.
+	if !t.hasListedGroups {
+		t.logs.AddAll(metadata)
+	}
 	t.logs.AddConsumed(metadata, found)
 	t.logs.Observe(metadata, s.Outcomes[cluster.SourceOffsets], results, t.clock.Interval, t.clock.Slot)
 	p := &pipeline{
@@ -152,7 +160,7 @@ func (t *Tracker) Observe(s *cluster.Snapshot, results []timeline.TimestampOffse
 	}
 	t.previous = s.Finished
 	t.wereUnread = found.Unread
-	t.hadAllGroups = !slices.Contains(s.UnreadGroupPartitions(), true)
+	t.hadAllGroups = hasAllGroups
 	t.hadOldGroups = !found.OldUnknown
 	clear(t.hadPartitions)
 	for i := range metadata.Topics {
@@ -224,7 +232,7 @@ func (t *Tracker) peers(yield func(usage.Peer) bool) {
 // pruneLogs drops the log history that no group needs. It keeps that of groups that could not be read in this poll.
 func (t *Tracker) pruneLogs() {
 	t.logs.Release()
-	hasUnreadGroup := false
+	hasUnreadGroup := !t.hasListedGroups
 	for name, m := range t.memories {
 		if h := t.histories[name]; h != nil && h.commits.KeepUnread(t.logs, t.clock.Slot) {
 			continue

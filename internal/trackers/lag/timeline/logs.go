@@ -45,8 +45,8 @@ type topicLog struct {
 	identity   cluster.Topic
 	partitions []Log
 	isUsed     bool
-	// isRestored is true for a topic from the state file until this process has read the offsets of all groups.
-	isRestored bool
+	// awaitsGroups is true for a topic that a group may consume whose offsets this process has not read yet.
+	awaitsGroups bool
 }
 
 // Log is the history of one partition.
@@ -81,6 +81,16 @@ func (l *Logs) AddConsumed(metadata *cluster.TopicMetadata, groups *cluster.Grou
 			if topic := metadata.Topic(name); topic.IsMonitored() {
 				l.add(topic).isUsed = true
 			}
+		}
+	}
+}
+
+// AddAll adds the logs of all monitored topics, for groups that have not been listed yet. They stay until all groups
+// have been read.
+func (l *Logs) AddAll(metadata *cluster.TopicMetadata) {
+	for i := range metadata.Topics {
+		if topic := &metadata.Topics[i]; topic.IsMonitored() {
+			l.add(topic).awaitsGroups = true
 		}
 	}
 }
@@ -199,12 +209,12 @@ func (t *topicLog) keepAll(interest Interest) {
 	}
 }
 
-// keepRestored keeps the logs from the state file while a group has not been read. The state file does not say which
-// topics a retired group has offsets in, or which leftover topics another group has.
-func (l *Logs) keepRestored(hasUnreadGroup bool) {
+// keepForUnreadGroups keeps the logs from the state file and from [Logs.AddAll] while a group has not been read. The
+// state file does not say which topics a retired group has offsets in, or which leftover topics another group has.
+func (l *Logs) keepForUnreadGroups(hasUnreadGroup bool) {
 	for _, t := range l.topics {
-		t.isRestored = t.isRestored && hasUnreadGroup
-		if t.isRestored {
+		t.awaitsGroups = t.awaitsGroups && hasUnreadGroup
+		if t.awaitsGroups {
 			t.keepAll(Interest{IsParked: true})
 		}
 	}
@@ -242,7 +252,7 @@ func (l *Logs) Release() {
 
 // Prune drops the topics and marks that no group has kept.
 func (l *Logs) Prune(now time.Time, hasUnreadGroup bool) {
-	l.keepRestored(hasUnreadGroup)
+	l.keepForUnreadGroups(hasUnreadGroup)
 	maps.DeleteFunc(l.topics, func(_ string, t *topicLog) bool { return !t.isUsed })
 	for _, t := range l.topics {
 		t.isUsed = false

@@ -85,7 +85,7 @@ func (l *Logs) Restore(metadata *cluster.TopicMetadata) {
 			continue
 		}
 		restored := l.add(topic)
-		restored.isRestored = true
+		restored.awaitsGroups = true
 		partitions := restored.partitions
 		for id := range partitions {
 			for _, end := range saved.Ends[int32(id)] {
