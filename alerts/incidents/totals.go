@@ -54,7 +54,7 @@ func availabilityOf(s *cluster.Snapshot) (state totals.State, topics []string) {
 		return totals.Unknown, nil
 	}
 	isKnown := s.IsStatusKnown() && cluster.KnowsISRs(s)
-	if z := s.Summary; isKnown && z.Offline+z.UnderMinISR+z.LeaderUnreachable+z.TotalUnderReplicated() == 0 {
+	if isKnown && cluster.HasOnlyHealthyPartitions(s) {
 		return totals.Available, nil
 	}
 	stateOf := partitionStates(s)

@@ -38,6 +38,8 @@ type Activity struct {
 	Losses            []Loss // found by the last poll
 	// Takeovers contains when a poll last found each broker to be the new leader of a partition.
 	Takeovers map[int32]time.Time
+	// DenyingSince contains since when each broker has denied leading a partition, for the oldest such partition.
+	DenyingSince map[int32]time.Time
 	// SuspectedCopies is like LastCopies, for the truncations that the next poll has to confirm.
 	SuspectedCopies LastCopies
 	// Imbalanced is how many partitions an election would give back to their preferred leader, or 0 if
@@ -67,6 +69,8 @@ type SavedActivity struct {
 	Responses      map[int32]Responses `json:"responses,omitempty"`
 	// BuiltInResponses ignores an override for the threshold of KafkaBrokerSlow. It is nil if there is none.
 	BuiltInResponses map[int32]Responses `json:"built_in_responses,omitempty"`
+	// BadSpells contains the brokers that have had a symptom lately.
+	BadSpells map[int32]BadSpell `json:"bad_spells,omitempty"`
 	// Terms contains the recent terms of ElectedController and ElectedZooKeeper, the current one last.
 	Terms map[string][]Term `json:"terms,omitempty"`
 	// Fsyncs follows how long each ZooKeeper server takes to sync its transaction log.

@@ -51,6 +51,8 @@ const (
 	KindRegistrations ProblemKind = "registrations"
 	KindSlowBroker    ProblemKind = "response time"
 	KindISR           ProblemKind = "isr"
+	KindNotLeading    ProblemKind = "not leading"
+	KindBadSpell      ProblemKind = "bad spell"
 	// KindNotReady has a [Source] as its item.
 	KindNotReady ProblemKind = "not ready"
 )

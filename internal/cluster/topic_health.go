@@ -36,6 +36,12 @@ func HealthOfPartition(s *Snapshot, t *Topic, p *Partition, registered map[int32
 	}
 }
 
+// HasOnlyHealthyPartitions reports whether the summary of a snapshot makes it unnecessary to look at each partition.
+func HasOnlyHealthyPartitions(s *Snapshot) bool {
+	z := s.Summary
+	return z.Offline+z.UnderMinISR+z.LeaderUnreachable+z.TotalUnderReplicated()+len(s.History.DenyingSince) == 0
+}
+
 // HealthOfTopic returns the state of a topic's worst partition, and how many partitions are in that state.
 func HealthOfTopic(s *Snapshot, t *Topic, registered map[int32]bool) (worst TopicHealth, affected int) {
 	if t.Unreadable {

@@ -67,6 +67,8 @@ type LogOffsets struct {
 	Errs    []error                     // of single partitions, for example if the broker does not lead them
 	// Epochs contains the leader epoch of each offset, or -1. It is nil except for Latest in Kafka 2.1 and later.
 	Epochs map[string][]int32
+	// NotLed contains the partitions that the broker knows, but denies leading.
+	NotLed []cluster.PartitionName
 	// LeadsNone is true if the broker has denied all partitions. Another broker may have answered at its address.
 	LeadsNone bool
 }
@@ -174,6 +176,9 @@ func (l *LogOffsets) add(n Node, position Position, topic kmsg.ListOffsetsRespon
 			}
 			if o.Err != nil {
 				l.Errs = append(l.Errs, o.Err)
+			}
+			if p.ErrorCode == int16(sarama.ErrNotLeaderForPartition) {
+				l.NotLed = append(l.NotLed, cluster.PartitionName{Topic: topic.Topic, Partition: p.Partition})
 			}
 		}
 	}

@@ -63,6 +63,9 @@ func (f *failovers) finish(s *cluster.Snapshot) failoverEnds {
 
 // canFailOver reports whether an offline partition only needs the controller to elect a leader.
 func (i *Impacts) canFailOver(p *cluster.Partition, causes []cluster.ProblemKey) bool {
+	if p.Reply == cluster.KeepsDenying {
+		return false
+	}
 	// All brokers that could lead it are fine. That includes a new partition, which has no ISR yet.
 	if causes[0] == cluster.KeyOffline {
 		return true
