@@ -22,7 +22,7 @@ const minSpellFailures = 3
 // BadSpell is a period in which a broker has not been free of symptoms for long.
 type BadSpell struct {
 	Since time.Time `json:"since"`
-	// Last is the last poll with a symptom, and Changed the last one whose symptom differed from that of the poll before.
+	// Last is the last poll with a symptom other than lag, and Changed the last one whose symptom differed from that of the poll before.
 	Last    time.Time `json:"last"`
 	Changed time.Time `json:"changed"`
 	// Current is the worst symptom in the last poll, and Seen has those of all polls.

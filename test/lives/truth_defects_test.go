@@ -98,6 +98,7 @@ func (t *truth) defectsOf(n node) map[string]bool {
 		"unreachable": !b.IsReachable(),
 		"out of sync": t.hasLaggingReplica(b),
 		"isolated":    b.IsIsolated,
+		"not leading": b.RefusesToLead,
 		"cut link":    b.CutFrom != nil || slices.ContainsFunc(t.Brokers, func(other *broker) bool { return other.CutFrom == b }),
 		"failed disk": slices.ContainsFunc(b.Disks, func(d *disk) bool { return d.HasFailed }),
 	}

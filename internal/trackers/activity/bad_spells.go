@@ -54,7 +54,7 @@ func symptomOf(s *cluster.Snapshot, b *cluster.Broker, isSlow, isLagging bool) c
 
 func continueSpell(spell cluster.BadSpell, symptom cluster.Symptom, now time.Time) (_ cluster.BadSpell, goesOn bool) {
 	if now.Sub(spell.Last).Abs() >= slowMemory || now.Sub(spell.Changed) >= maxSteadySymptom {
-		if symptom == 0 {
+		if symptom <= cluster.SymptomLagging {
 			return spell, false
 		}
 		spell = cluster.BadSpell{Since: now, Changed: now}
@@ -66,7 +66,8 @@ func continueSpell(spell cluster.BadSpell, symptom cluster.Symptom, now time.Tim
 	if symptom != spell.Current {
 		spell.Changed = now
 	}
-	if symptom != 0 {
+	// A broker that is only catching up has recovered.
+	if symptom > cluster.SymptomLagging {
 		spell.Last = now
 	}
 	spell.Current = symptom

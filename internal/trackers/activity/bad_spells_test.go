@@ -9,7 +9,7 @@ import (
 )
 
 func TestBadSpells(t *testing.T) {
-	// Each letter is a poll, 20 s after the one before: down, refusing, timeout, slow, blind (no broker responds), or fine.
+	// Each letter is a poll, 20 s after the one before: down, refusing, timeout, slow, lagging, blind (no broker responds), or fine.
 	for name, tt := range map[string]struct {
 		polls      string
 		isOrderly  bool
@@ -22,6 +22,8 @@ func TestBadSpells(t *testing.T) {
 		"two failures":                 {polls: "tstsss"},
 		"a crash and a slow start":     {polls: "tddddsss"},
 		"a crash loop":                 {polls: "rsrsrs"},
+		"with lag":                     {polls: "tltltll", isChanging: true},
+		"catching up afterwards":       {polls: "tltltllll"},
 		"one symptom":                  {polls: "t.t.t.t"},
 		"down for less than five":      {polls: "tststddddddddddddddd", isChanging: true},
 		"down for five minutes":        {polls: "tststdddddddddddddddd"},
@@ -41,8 +43,15 @@ func TestBadSpells(t *testing.T) {
 			case 't', 'b':
 				b.Probe.Status = cluster.BrokerTimeout
 			}
-			metadata := clustertest.Partitions(clustertest.Part(0, []int32{2, 1}, 2, []int32{2, 1}))
-			s := clustertest.NewSnapshot(time.Duration(i)*20*time.Second, metadata, b, clustertest.Alive(2))
+			var inSync []int32
+			if letter != 'l' {
+				inSync = []int32{1}
+			}
+			metadata := clustertest.Partitions(
+				clustertest.Part(0, []int32{2, 3, 1}, 2, append([]int32{2, 3}, inSync...)),
+				clustertest.Part(1, []int32{3, 2, 1}, 3, append([]int32{3, 2}, inSync...)),
+			)
+			s := clustertest.NewSnapshot(time.Duration(i)*20*time.Second, metadata, b, clustertest.Alive(2), clustertest.Alive(3))
 			responses := map[int32]cluster.Responses{}
 			if letter == 's' {
 				responses[1] = cluster.Responses{At: s.Finished}

@@ -34,8 +34,8 @@ type Counters struct {
 	watermarks   Watermarks
 	// uncleanEpochs contains the epoch in which each recent unclean election was counted.
 	uncleanEpochs map[cluster.PartitionName]topicEpoch
-	// denials contains since when each leader has denied leading its partition.
-	denials map[cluster.Replica]time.Time
+	// notLeading contains the leaders that deny leading their partitions.
+	notLeading map[cluster.Replica]notLeading
 	// electableSince is nil until a poll has read the leaders.
 	electableSince map[cluster.PartitionName]time.Time
 	// reordered contains when each partition got another preferred leader, until reorderTime has passed.
@@ -74,7 +74,7 @@ func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) cluster.Acti
 	c.observeLosses(h, next, changes.Losses)
 	c.observeResponses(h, &next.Observed)
 	h.BadSpells = followBadSpells(c.before.BadSpells, next, h.ResponsesByBuiltInThreshold())
-	c.observeDenials(h, next)
+	c.observeLeaderReplies(h, next)
 	h.Terms = followTerms(c.before.Terms, next)
 	h.SlowSince = followQueues(c.before.SlowSince, &next.Observed, c.SlowQueue)
 	h.Fsyncs = followStreaks(c.before.Fsyncs, &next.Observed, sampleFsyncs)

@@ -6,39 +6,52 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// maxDenial is how long a new leader may take to start serving a partition.
-const maxDenial = time.Minute
+// A new leader may deny leading a partition for this long, and for this number of polls.
+const (
+	maxTakeover      = time.Minute
+	maxTakeoverPolls = 2
+)
 
-// observeDenials follows the partitions that their leaders deny leading, and marks those for which that has lasted.
-func (c *Counters) observeDenials(h *cluster.Activity, s *cluster.Snapshot) {
+// notLeading is a partition that its leader has denied leading ever since some poll.
+type notLeading struct {
+	since time.Time
+	epoch int32
+	polls int
+}
+
+// observeLeaderReplies follows the partitions that their leaders deny leading, and marks those for which that has lasted.
+func (c *Counters) observeLeaderReplies(h *cluster.Activity, s *cluster.Snapshot) {
 	h.DenyingSince = c.before.DenyingSince
 	metadata, ok := s.Metadata.Get()
 	if !ok || !cluster.KnowsISRs(s) {
 		return
 	}
 	// The broker may be right if the metadata is outdated.
-	isCurrent := cluster.ControllerDoubt(s) == ""
-	before := c.denials
-	c.denials = map[cluster.Replica]time.Time{}
+	isCurrent := s.MetadataDoubt() == "" && (s.UnseenZooKeeper == nil || s.UnseenZooKeeper.OtherController == nil)
+	before := c.notLeading
+	c.notLeading = map[cluster.Replica]notLeading{}
 	h.DenyingSince = map[int32]time.Time{}
 	for t, p := range metadata.Partitions() {
 		if p.Reply == cluster.Answers || t.Deleting {
 			continue
 		}
 		leader := cluster.ReplicaOf(t, p, p.Leader)
-		since, wasDenied := before[leader]
+		n := before[leader]
+		if n.polls == 0 || n.epoch != p.LeaderEpoch || n.since.After(s.Started) {
+			n = notLeading{since: s.Started, epoch: p.LeaderEpoch}
+		}
 		isDenied := p.Reply == cluster.Denies && isCurrent && !sharesAddress(s, p.Leader)
-		if !wasDenied && !isDenied {
+		if isDenied {
+			n.polls++
+		}
+		if n.polls == 0 {
 			continue
 		}
-		if !wasDenied || since.After(s.Started) {
-			since = s.Started
+		c.notLeading[leader] = n
+		if oldest, isKnown := h.DenyingSince[p.Leader]; !isKnown || n.since.Before(oldest) {
+			h.DenyingSince[p.Leader] = n.since
 		}
-		c.denials[leader] = since
-		if oldest, isKnown := h.DenyingSince[p.Leader]; !isKnown || since.Before(oldest) {
-			h.DenyingSince[p.Leader] = since
-		}
-		if isDenied && s.Finished.Sub(since) >= maxDenial {
+		if isDenied && n.polls > maxTakeoverPolls && s.Finished.Sub(n.since) >= maxTakeover {
 			p.Reply = cluster.KeepsDenying
 		}
 	}

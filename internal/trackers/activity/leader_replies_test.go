@@ -9,13 +9,13 @@ import (
 	"github.com/evenkeel/evenkeel/test/util/clustertest"
 )
 
-func TestDenials(t *testing.T) {
+func TestLeaderReplies(t *testing.T) {
 	// Each letter is a poll, 20 s after the one before. The leader denies (d), answers (a) or does not reply (n). It
-	// denies while another broker leads (o), the metadata is unconfirmed (u), the topic is being deleted (x), or two
-	// brokers share an address (s).
+	// also denies in a new epoch (e), or while another broker leads (o), the metadata may be outdated (u), the topic is
+	// being deleted (x), or two brokers share an address (s).
 	for polls, keepsDenying := range map[string]bool{
-		"dddd": true, "dnnd": true, "duud": true,
-		"ddd": false, "dadddn": false, "ddadd": false, "dddo": false, "uuuu": false, "dddu": false, "xxxx": false, "ssss": false,
+		"dddd": true, "ddnd": true, "dudd": true,
+		"ddd": false, "dnnd": false, "ddde": false, "dadddn": false, "ddadd": false, "dddo": false, "uuuu": false, "dddu": false, "xxxx": false, "ssss": false,
 	} {
 		c := NewCounters()
 		var p *cluster.Partition
@@ -36,14 +36,16 @@ func TestDenials(t *testing.T) {
 			case 'o':
 				p.Leader = 2
 			case 'u':
-				s.Unconfirmed = true
+				s.OutdatedBroker = new(int32(2))
+			case 'e':
+				p.LeaderEpoch++
 			case 'x':
 				read.Topics[0].Deleting = true
 			case 's':
 				s.Brokers[1].Address = s.Brokers[0].Address
 			}
 			var h cluster.Activity
-			c.observeDenials(&h, s)
+			c.observeLeaderReplies(&h, s)
 			c.before = h
 		}
 		if got := p.Reply == cluster.KeepsDenying; got != keepsDenying {
