@@ -26,8 +26,9 @@ func (e *evaluation) unsettled(c *Candidate) (string, time.Time) {
 	case !isTrusted, left <= 0:
 	case r.Ended.IsZero():
 		return fmt.Sprintf("broker %d is still catching up after its restart", c.Preferred), time.Time{}
-	// Nothing has started the settle period again since the restart, and evenkeel has watched all of that time.
-	case ready >= e.s.Finished.Sub(r.Ended):
+	// Nothing has started the settle period again since the restart, and evenkeel has watched all of that time. The first
+	// poll interval does not count, because a busy controller may then show older ISRs once more.
+	case ready+e.p.Interval >= e.s.Finished.Sub(r.Ended):
 		if until := r.Stopped.Add(e.p.Interval); until.After(e.s.Finished) {
 			return fmt.Sprintf("broker %d stopped less than a poll ago", c.Preferred), until
 		}
