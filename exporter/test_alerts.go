@@ -73,7 +73,7 @@ func (e *Exporter) startAlertTest(r *http.Request, watcher *watch.Watcher, q api
 		return err
 	}
 	// If this poll fails, or a reload stops it, the next one publishes the test.
-	_, _ = watcher.PollNow(r.Context())
+	_, _ = watcher.Refresh(r.Context())
 	return nil
 }
 

@@ -43,7 +43,10 @@ func Await(ctx context.Context, w *Watcher, notBefore time.Time) (*cluster.Snaps
 
 // PollConfigs is like [Watcher.PollNow], but also reads the configs that other polls only refresh from time to time.
 func PollConfigs(ctx context.Context, w *Watcher) (*cluster.Snapshot, error) {
-	return w.pollAfter(ctx, w.reader.RereadConfigs)
+	if err := w.betweenPolls(ctx, w.reader.RereadConfigs); err != nil {
+		return nil, err
+	}
+	return w.PollNow(ctx)
 }
 
 // AwaitConfigs is like [PollConfigs], but waits for the next poll instead of starting one.
@@ -63,7 +66,7 @@ func (w *Watcher) pollAfter(ctx context.Context, change func()) (*cluster.Snapsh
 	if err := w.betweenPolls(ctx, change); err != nil {
 		return nil, err
 	}
-	return w.PollNow(ctx)
+	return w.Refresh(ctx)
 }
 
 // betweenPolls runs a change before the next poll, when it may use the reader and the analysis.
