@@ -3,14 +3,20 @@ package rebalance
 import (
 	"slices"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 // nextElection returns when the first partition can be elected, given the blocks of all elections. It returns zero if
 // that is not only a matter of time.
 func (e *evaluation) nextElection(d *Decision, ofAll []Block) time.Time {
 	ready := e.firstReady
-	if len(d.Candidates) > 0 {
+	switch {
+	case slices.ContainsFunc(d.Candidates, e.isPredictable):
 		ready = e.now
+	// An unpredictable partition may be elected before or after all others.
+	case len(d.Candidates) > 0, e.hasUnpredictable:
+		return time.Time{}
 	}
 	end, hasEnd := lastEnd(ofAll)
 	if ready.IsZero() || !hasEnd {
@@ -26,13 +32,21 @@ func (e *evaluation) nextElection(d *Decision, ofAll []Block) time.Time {
 // noteReady notes when the blocks of a partition will have ended.
 func (e *evaluation) noteReady(c Candidate, blocks []Block) {
 	end, hasEnd := lastEnd(blocks)
-	// An inconclusive trial may block the partition afterwards.
-	if !hasEnd || e.s.History.Leadership[c.Preferred].IsInconclusive {
+	if !hasEnd {
 		return
+	}
+	if !e.isPredictable(c) {
+		e.hasUnpredictable = true
 	}
 	if e.firstReady.IsZero() || end.Before(e.firstReady) {
 		e.firstReady = end
 	}
+}
+
+// isPredictable reports whether a partition is elected soon after its blocks have ended. If replica.lag.time.max.ms is
+// unknown, a trial of its broker lasts until the next replicated message, which may never come.
+func (e *evaluation) isPredictable(c Candidate) bool {
+	return e.s.History.Leadership[c.Preferred].Proof != cluster.OnTrial || cluster.IsLagTimeKnown(e.s, c.Preferred)
 }
 
 // lastEnd returns when the last of some blocks ends, unless one has no end.
