@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
@@ -45,13 +46,16 @@ func (e *Exporter) serveControl(ctx context.Context) (stop func()) {
 		ReadHeaderTimeout: controlHeaderTimeout,
 		BaseContext:       func(net.Listener) context.Context { return ctx },
 	}
-	go func() { _ = server.Serve(listener) }() // ends with Shutdown
+	var serving sync.WaitGroup
+	serving.Go(func() { _ = server.Serve(listener) })
 	return func() {
 		ctx, cancel := context.WithTimeout(context.Background(), controlStopTimeout)
 		defer cancel()
 		if err := server.Shutdown(ctx); err != nil {
 			e.log.Warn("Failed to finish a command", "err", err)
 		}
+		// If Serve has not begun yet, it would close the listener later, and so remove the socket of a successor.
+		serving.Wait()
 	}
 }
 
