@@ -15,9 +15,8 @@ const unconfirmedMetric = "evenkeel:alerts_unconfirmed"
 // unconfirmedRule records the alerts that must not resolve although evenkeel does not export them.
 func unconfirmedRule() rulefmt.Rule {
 	var hiders []string
-	table := alert.Defaults()
 	for _, name := range alert.Names() {
-		if table[name].HidesProblems {
+		if alert.BuiltIn[name].HidesProblems {
 			hiders = append(hiders, name)
 		}
 	}

@@ -3,6 +3,7 @@
 package alert
 
 import (
+	"maps"
 	"slices"
 	"time"
 )
@@ -55,13 +56,7 @@ type Alert struct {
 type Table map[string]Alert
 
 // Defaults returns the alerts without overrides. The caller owns the map.
-func Defaults() Table {
-	table := Table{}
-	for _, a := range declared {
-		table[a.Name] = a
-	}
-	return table
-}
+func Defaults() Table { return maps.Clone(BuiltIn) }
 
 // Names returns the names of all alerts, the most important first.
 func Names() []string {
@@ -80,14 +75,6 @@ func Importance(name string) int {
 		}
 	}
 	return -1
-}
-
-// DefaultSeverity returns the severity of an alert without overrides, or "" if it has none.
-func DefaultSeverity(name string) string {
-	if i := Importance(name); i >= 0 {
-		return declared[i].Severity
-	}
-	return ""
 }
 
 // IsExceededBy reports whether a value exceeds the threshold of an alert, if it has one.

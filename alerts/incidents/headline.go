@@ -200,7 +200,7 @@ func (p *Problem) hasAlert(a Alert) bool {
 		return false
 	}
 	// The subject of a stand-in is not that of a problem.
-	isComparable := a.Subject != "" && p.Key.Subject != "" && a.Name != builtIn.StandIn().Name
+	isComparable := a.Subject != "" && p.Key.Subject != "" && a.Name != alert.BuiltIn.StandIn().Name
 	return !isComparable || a.Subject == p.Key.Subject
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/alerts/alert"
 	"github.com/evenkeel/evenkeel/alerts/problems/detect"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -74,7 +75,7 @@ func (p *pass) linksOf(f *finding) (all []link) {
 // isOlderThanHider is true for a part that was there before evenkeel lost sight of the cluster.
 func (p *pass) isOlderThanHider(f *finding) bool {
 	larger := p.s.Problem(f.PartOf)
-	return larger != nil && builtIn[larger.Alert].HidesProblems && larger.Since.Sub(f.start) > detect.OutageMargin
+	return larger != nil && alert.BuiltIn[larger.Alert].HidesProblems && larger.Since.Sub(f.start) > detect.OutageMargin
 }
 
 // nodes returns the servers that have the problem of a finding, or cause it.

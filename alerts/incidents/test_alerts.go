@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/alerts/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -43,7 +44,7 @@ func (p *pass) testAlert(id string) cluster.FiredAlert {
 
 func (p *pass) startTest(t cluster.AlertTest) {
 	a := alertOf(p.testAlert(t.ID))
-	switch builtIn[t.Alert].Label {
+	switch alert.BuiltIn[t.Alert].Label {
 	case "consumergroup":
 		a.Owner = p.s.Owners.Groups[t.Subject]
 	case "topic":

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evenkeel/evenkeel/alerts/problems/detect"
+	"github.com/evenkeel/evenkeel/alerts/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -42,7 +42,7 @@ func notabilityOf(s *cluster.Snapshot, p *cluster.Problem, restarting []string) 
 	}
 }
 
-func isHarm(a cluster.AlertState) bool { return detect.BuiltInAlerts[a.Name].IsHarm() }
+func isHarm(a cluster.AlertState) bool { return alert.BuiltIn[a.Name].IsHarm() }
 
 func isInformation(a cluster.AlertState) bool {
 	return strings.EqualFold(a.Severity, "info") || strings.EqualFold(a.Severity, "none")
@@ -60,7 +60,7 @@ func isPlanned(s *cluster.Snapshot, p *cluster.Problem, restarting []string) boo
 			return isOwn && a.Since.Sub(p.Start(s.Finished)) > cluster.ShutdownPeriod
 		})
 	}
-	if !detect.BuiltInAlerts[p.Alert].AccompaniesRestarts {
+	if !alert.BuiltIn[p.Alert].AccompaniesRestarts {
 		return false
 	}
 	isFault := func(node string) bool {

@@ -3,7 +3,7 @@ package problems
 import (
 	"slices"
 
-	"github.com/evenkeel/evenkeel/alerts/problems/detect"
+	"github.com/evenkeel/evenkeel/alerts/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/util/humanize"
 )
@@ -53,7 +53,7 @@ func withOwnGroups(p cluster.Problem, isOwn func(group string) bool) cluster.Pro
 }
 
 func concernsOwner(s *cluster.Snapshot, t cluster.AlertTest, owner string) bool {
-	switch detect.BuiltInAlerts[t.Alert].Label {
+	switch alert.BuiltIn[t.Alert].Label {
 	case "consumergroup":
 		return s.Owners.Groups[t.Subject] == owner
 	case "topic":
