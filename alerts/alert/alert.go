@@ -95,6 +95,9 @@ func (a Alert) MayRecur() bool { return a.After > 0 && !a.Disabled && !a.neverRe
 // IsHarm reports whether an alert is enabled, and its condition counts for the clock of an outage.
 func (a Alert) IsHarm() bool { return a.isHarm && !a.Disabled }
 
+// HasOwner reports whether an alert is about a consumer group or a topic, which can have an owner.
+func (a Alert) HasOwner() bool { return a.Label == "consumergroup" || a.Label == "topic" }
+
 // FollowsAbsence reports whether the condition of an alert can follow from a server being down or behind. For one server,
 // all such conditions are stages of the same fault.
 func (a Alert) FollowsAbsence() bool { return a.SharesBlame || a.AccompaniesRestarts }

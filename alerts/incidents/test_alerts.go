@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/evenkeel/evenkeel/alerts/alert"
+	"github.com/evenkeel/evenkeel/alerts/problems"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -44,12 +44,7 @@ func (p *pass) testAlert(id string) cluster.FiredAlert {
 
 func (p *pass) startTest(t cluster.AlertTest) {
 	a := alertOf(p.testAlert(t.ID))
-	switch alert.BuiltIn[t.Alert].Label {
-	case "consumergroup":
-		a.Owner = p.s.Owners.Groups[t.Subject]
-	case "topic":
-		a.Owner = p.s.Owners.Topics[t.Subject]
-	}
+	a.Owner = problems.OwnerOfAlert(p.s, t.Alert, t.Subject)
 	t.Subject = a.Subject
 	id := p.newID(t.Start)
 	p.Tests = append(p.Tests, recordedTest{Test: t, Incident: id, Alert: a})

@@ -25,7 +25,9 @@ func ForOwner(s *cluster.Snapshot, owner string) *cluster.Snapshot {
 			own.Problems = append(own.Problems, *p)
 		}
 	}
-	own.AlertTests = slices.DeleteFunc(slices.Clone(s.AlertTests), func(t cluster.AlertTest) bool { return !concernsOwner(s, t, owner) })
+	own.AlertTests = slices.DeleteFunc(slices.Clone(s.AlertTests), func(t cluster.AlertTest) bool {
+		return alert.BuiltIn[t.Alert].HasOwner() && OwnerOfAlert(s, t.Alert, t.Subject) != owner
+	})
 	return &own
 }
 
@@ -52,13 +54,14 @@ func withOwnGroups(p cluster.Problem, isOwn func(group string) bool) cluster.Pro
 	return p
 }
 
-func concernsOwner(s *cluster.Snapshot, t cluster.AlertTest, owner string) bool {
-	switch alert.BuiltIn[t.Alert].Label {
+// OwnerOfAlert returns the owner of the group or topic that is the subject of an alert, or "".
+func OwnerOfAlert(s *cluster.Snapshot, name, subject string) string {
+	switch alert.BuiltIn[name].Label {
 	case "consumergroup":
-		return s.Owners.Groups[t.Subject] == owner
+		return s.Owners.Groups[subject]
 	case "topic":
-		return s.Owners.Topics[t.Subject] == owner
+		return s.Owners.Topics[subject]
 	default:
-		return true
+		return ""
 	}
 }
