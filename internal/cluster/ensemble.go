@@ -3,6 +3,8 @@ package cluster
 import (
 	"errors"
 	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/util/lists"
 )
 
 // ServerMode is the mode of a ZooKeeper server.
@@ -142,30 +144,21 @@ func (e *Ensemble) countedByLeader() (n int, known bool) {
 	return 0, false
 }
 
-func (e *Ensemble) countJustFailed() (n int) {
-	for i := range e.Servers {
-		switch s := &e.Servers[i]; {
-		case e.HasNoVote(s):
-		case s.HasJustFailed:
-			n++
+func (e *Ensemble) countJustFailed() int {
+	return lists.Count(e.Servers, func(s Server) bool {
 		// evenkeel's session is younger than such a silence, and it takes a quorum to grant one.
-		case s.MayHaveJustFailed && !e.Served:
-			n++
-		}
-	}
-	return n
+		mayHaveFailed := s.MayHaveJustFailed && !e.Served
+		hasFailed := s.HasJustFailed || mayHaveFailed
+		return hasFailed && !e.HasNoVote(&s)
+	})
 }
 
 // AbsentVoters returns the number of servers that may have a vote, and are known not to serve.
-func (e *Ensemble) AbsentVoters() (n int) {
-	for i := range e.Servers {
-		s := &e.Servers[i]
+func (e *Ensemble) AbsentVoters() int {
+	return lists.Count(e.Servers, func(s Server) bool {
 		isAbsent := !s.Mode.Serving() && s.Mode != ModeUnknown
-		if isAbsent && !e.HasNoVote(s) && !e.HasLeft(s) {
-			n++
-		}
-	}
-	return n
+		return isAbsent && !e.HasNoVote(&s) && !e.HasLeft(&s)
+	})
 }
 
 // MayHaveLostQuorum reports whether some servers are still serving although the ensemble has just lost its majority, as
@@ -238,7 +231,7 @@ func (e *Ensemble) HasQuorum() (quorum, known bool) {
 	if e.anyServes() {
 		return true, true
 	}
-	notServing := len(slices.DeleteFunc(slices.Clone(e.Servers), func(s Server) bool { return s.Mode != ModeNotServing && s.Mode != ModeReadOnly }))
+	notServing := lists.Count(e.Servers, func(s Server) bool { return s.Mode == ModeNotServing || s.Mode == ModeReadOnly })
 	shared := slices.ContainsFunc(e.Servers, func(s Server) bool { return s.Shared })
 	voters, _ := e.Voters()
 	othersMayServe := !shared && len(e.Servers) < voters && voters-notServing > voters/2
@@ -253,11 +246,7 @@ func (e *Ensemble) CommitsNothing() bool {
 // Voters returns the number of voting members, from the ensemble's configuration or from
 // zk_quorum_size (ZooKeeper 3.6 and later).
 func (e *Ensemble) Voters() (n int, known bool) {
-	for _, m := range e.Members {
-		if m.Voting {
-			n++
-		}
-	}
+	n = lists.Count(e.Members, Member.IsVoting)
 	if n > 0 {
 		return n, true
 	}

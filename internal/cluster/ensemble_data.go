@@ -1,6 +1,10 @@
 package cluster
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/evenkeel/evenkeel/internal/util/lists"
+)
 
 // StatZnodes is the number of znodes, which srvr reports together with the zxid.
 const StatZnodes = "zk_znode_count"
@@ -58,12 +62,7 @@ func (e *Ensemble) CompareZnodes(s *Server) (votes Votes) {
 // znodeTolerance allows for /zookeeper/config during an upgrade from ZooKeeper 3.4. A server of that release only has
 // this znode if it has copied a snapshot from a later one.
 func znodeTolerance(servers []*Server) float64 {
-	old := 0
-	for _, s := range servers {
-		if strings.HasPrefix(s.Version, "3.4.") {
-			old++
-		}
-	}
+	old := lists.Count(servers, func(s *Server) bool { return strings.HasPrefix(s.Version, "3.4.") })
 	if old == 0 || old == len(servers) {
 		return 0
 	}

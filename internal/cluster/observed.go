@@ -2,8 +2,9 @@ package cluster
 
 import (
 	"cmp"
-	"sort"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/util/lists"
 )
 
 // Observed is what the servers said in one poll. The reader writes it. The analysis only adds to its topics, groups and
@@ -147,11 +148,7 @@ func (s *Observed) Broker(id int32) *Broker {
 			return &s.Brokers[i]
 		}
 	}
-	i, found := sort.Find(len(s.Brokers), func(i int) int { return cmp.Compare(id, s.Brokers[i].ID) })
-	if !found {
-		return nil
-	}
-	return &s.Brokers[i]
+	return lists.FindSorted(s.Brokers, func(b *Broker) int { return cmp.Compare(id, b.ID) })
 }
 
 // BrokersUp returns how many brokers are registered and respond, and whether that is known. It leaves out

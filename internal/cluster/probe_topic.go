@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/util/lists"
 )
 
 // maxProbeReplicas is the replication factor of the probe's topic, unless there are fewer brokers.
@@ -31,16 +32,11 @@ func (s *Snapshot) ProbedBrokers() (brokers []*Broker) {
 }
 
 // ProbeReplicas returns how many replicas of the probe a broker has.
-func (s *Snapshot) ProbeReplicas(id int32) (n int) {
+func (s *Snapshot) ProbeReplicas(id int32) int {
 	if s.ProbeTopic == nil {
 		return 0
 	}
-	for i := range s.ProbeTopic.Partitions {
-		if slices.Contains(s.ProbeTopic.Partitions[i].Replicas, id) {
-			n++
-		}
-	}
-	return n
+	return lists.Count(s.ProbeTopic.Partitions, func(p Partition) bool { return slices.Contains(p.Replicas, id) })
 }
 
 // ProbePartition returns a partition of the probe whose preferred leader is a broker, or nil.
@@ -48,13 +44,10 @@ func (s *Snapshot) ProbePartition(id int32) *Partition {
 	if s.ProbeTopic == nil {
 		return nil
 	}
-	for i := range s.ProbeTopic.Partitions {
-		p := &s.ProbeTopic.Partitions[i]
-		if preferred, ok := p.Preferred(); ok && preferred == id {
-			return p
-		}
-	}
-	return nil
+	return lists.Find(s.ProbeTopic.Partitions, func(p *Partition) bool {
+		preferred, ok := p.Preferred()
+		return ok && preferred == id
+	})
 }
 
 // MissingProbePartitions returns the replicas of the partitions to add, so that each running broker of ProbedBrokers is

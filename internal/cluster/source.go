@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/util/lists"
 )
 
 // Source is a data source of a poll. When a source fails, the collectors that
@@ -98,13 +100,7 @@ var ErrControllerDenied = errors.New("no permission to check for an active contr
 
 // ControllerDenial returns the fault with [ErrControllerDenied], or nil if the snapshot has none.
 func ControllerDenial(s *Snapshot) *Fault {
-	faults := s.Outcomes[SourceRegistry].Faults
-	for i := range faults {
-		if errors.Is(faults[i].Err, ErrControllerDenied) {
-			return &faults[i]
-		}
-	}
-	return nil
+	return lists.Find(s.Outcomes[SourceRegistry].Faults, func(f *Fault) bool { return errors.Is(f.Err, ErrControllerDenied) })
 }
 
 // ErrRefused is the error of a source that evenkeel's user has never been allowed to read. Many services refuse some

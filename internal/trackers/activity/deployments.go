@@ -10,6 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/util/humanize"
+	"github.com/evenkeel/evenkeel/internal/util/lists"
 )
 
 const (
@@ -160,12 +161,7 @@ func newRollout(clients []cluster.GroupClient) rollout {
 // step notes that the members have changed since the last poll.
 func (r *rollout) step(clients []cluster.GroupClient, lastPoll, now time.Time) {
 	isPresent := hashSet(clients, hashID)
-	remaining := 0
-	for _, f := range r.former {
-		if isPresent[f.id] {
-			remaining++
-		}
-	}
+	remaining := lists.Count(r.former, func(f formerMember) bool { return isPresent[f.id] })
 	hasLeft := remaining < r.remaining
 	r.remaining = remaining
 	if hasLeft {

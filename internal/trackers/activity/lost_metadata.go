@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/util/lists"
 )
 
 const (
@@ -238,13 +239,7 @@ func hasAllOf(s *cluster.Observed, former cluster.Inventory) bool {
 
 // userTopics counts the topics without Kafka's own, all of which are in the sample.
 func userTopics(inventory cluster.Inventory) int {
-	count := inventory.Topics
-	for name := range inventory.Sample {
-		if isKafkasTopic(name) {
-			count--
-		}
-	}
-	return count
+	return inventory.Topics - lists.Count(slices.Collect(maps.Keys(inventory.Sample)), isKafkasTopic)
 }
 
 // hasAnyOf reports whether one of some topics still exists with the same ID.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/util/lists"
 )
 
 // Forecaster predicts when the disks of brokers will be full.
@@ -302,12 +303,7 @@ func (r *diskReading) addPeak(used logSizes) {
 // isSawTooth reports whether the disk has twice been about as full as it is now, and has then been freed. Retention will
 // do that again. A single deletion may have been a person's.
 func (r *diskReading) isSawTooth(used logSize) bool {
-	similar := 0
-	for _, peak := range r.sizes[peaks] {
-		if used.bytes-peak.bytes < r.disk.Usable/4 {
-			similar++
-		}
-	}
+	similar := lists.Count(r.sizes[peaks], func(peak logSize) bool { return used.bytes-peak.bytes < r.disk.Usable/4 })
 	return similar >= 2
 }
 

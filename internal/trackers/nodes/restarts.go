@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/util/lists"
 )
 
 const (
@@ -149,14 +150,11 @@ func isOutOfTurn(own []cluster.Restart, others int) bool {
 // turnsOfOthers returns the most orderly restarts that another node has had since some time. One node is enough,
 // because a roll may cover only a pool, and polls may miss restarts.
 func (r *record) turnsOfOthers(peers []observation, since time.Time) (most int) {
+	isTurn := func(restart cluster.Restart) bool { return restart.IsOrderly() && !restart.Stopped.Before(since) }
 	for _, peer := range peers {
-		n := 0
-		for _, restart := range peer.restarts {
-			if peer.record != r && restart.IsOrderly() && !restart.Stopped.Before(since) {
-				n++
-			}
+		if peer.record != r {
+			most = max(most, lists.Count(peer.restarts, isTurn))
 		}
-		most = max(most, n)
 	}
 	return most
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/util/lists"
 )
 
 // observeControllers finds no sign of a crash, because evenkeel has no connections to controllers. Nor does it see harm:
@@ -36,7 +37,6 @@ func (t *Tracker) observeServers(s *cluster.Snapshot) (all []observation) {
 	if s.Ensemble == nil {
 		return nil
 	}
-	stopped := 0
 	for i := range s.Ensemble.Servers {
 		server := &s.Ensemble.Servers[i]
 		o := observation{record: t.record(server.Name), status: serverStatus(server)}
@@ -44,12 +44,10 @@ func (t *Tracker) observeServers(s *cluster.Snapshot) (all []observation) {
 			// A server that was serving then had taken part in at least one election.
 			o.uptime = uptime{read: t.saved, elections: 1}
 		}
-		if o.isStopped {
-			stopped++
-		}
 		o.followUptime(s, server)
 		all = append(all, o)
 	}
+	stopped := lists.Count(all, func(o observation) bool { return o.isStopped })
 	// A server may be serving again before its name leads to its new address.
 	hasQuorum, _ := s.Ensemble.HasQuorum()
 	for i := range all {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/util/lists"
 )
 
 // maxOrderedISR is the size up to which a leader lists its ISR in the order in which the replicas joined. It keeps the
@@ -166,13 +167,7 @@ func countInOrder(earlier, isr []int32) int {
 
 // countMissing returns how many of the replicas are not in the ISR.
 func countMissing(replicas, isr []int32) int {
-	n := 0
-	for _, r := range replicas {
-		if !slices.Contains(isr, r) {
-			n++
-		}
-	}
-	return n
+	return lists.Count(replicas, func(r int32) bool { return !slices.Contains(isr, r) })
 }
 
 func (c *Changes) addShrinks(leader, follower int32, n int) {

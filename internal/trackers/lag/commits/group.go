@@ -6,13 +6,13 @@ import (
 	"cmp"
 	"iter"
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/trackers/lag/timeline"
 	"github.com/evenkeel/evenkeel/internal/trackers/lag/window"
+	"github.com/evenkeel/evenkeel/internal/util/lists"
 )
 
 // Group is a group of a snapshot with its recorded commits. The later stages only read it, but add their results to the
@@ -95,11 +95,7 @@ func (g *Group) PartitionCount() int { return len(g.partitions) }
 
 // FindTopic returns a tracked topic, or nil.
 func (g *Group) FindTopic(name string) *Topic {
-	i, found := sort.Find(len(g.Tracked), func(i int) int { return strings.Compare(name, g.Tracked[i].Name) })
-	if !found {
-		return nil
-	}
-	return &g.Tracked[i]
+	return lists.FindSorted(g.Tracked, func(t *Topic) int { return strings.Compare(name, t.Name) })
 }
 
 // AssignedTo yields the partitions of a member. The second value is nil if the group has no commit in one.
@@ -124,11 +120,7 @@ func (t *Topic) find(id int32) *Partition {
 	if uint(id) < uint(len(t.Tracked)) && t.Tracked[id].ID == id {
 		return &t.Tracked[id]
 	}
-	i, found := slices.BinarySearchFunc(t.Tracked, id, func(p Partition, id int32) int { return cmp.Compare(p.ID, id) })
-	if !found {
-		return nil
-	}
-	return &t.Tracked[i]
+	return lists.FindSorted(t.Tracked, func(p *Partition) int { return cmp.Compare(id, p.ID) })
 }
 
 // IsDeclared reports whether the configuration says that the group matters. What evenkeel has not seen is then no excuse.

@@ -9,6 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/trackers/frameworks"
 	"github.com/evenkeel/evenkeel/internal/trackers/lag/timeline"
 	"github.com/evenkeel/evenkeel/internal/trackers/lag/window"
+	"github.com/evenkeel/evenkeel/internal/util/lists"
 )
 
 // Memory is what the state file contains of the commits of a group.
@@ -171,9 +172,5 @@ func (h *History) countMembers(g *Group, all *cluster.Groups) int {
 
 // FindOldGroup returns the registration of a group in ZooKeeper, or nil.
 func FindOldGroup(all *cluster.Groups, name string) *cluster.OldGroup {
-	i, found := slices.BinarySearchFunc(all.Old, name, func(o cluster.OldGroup, name string) int { return strings.Compare(o.Name, name) })
-	if !found {
-		return nil
-	}
-	return &all.Old[i]
+	return lists.FindSorted(all.Old, func(o *cluster.OldGroup) int { return strings.Compare(name, o.Name) })
 }
