@@ -98,9 +98,4 @@ func findPeaks(group *node, hours []int32) []period {
 	return peaks
 }
 
-func latest(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
-}
+func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Time.Compare) }

@@ -7,6 +7,7 @@ import (
 	jsonv2 "encoding/json/v2"
 	"errors"
 	"io"
+	"slices"
 	"time"
 )
 
@@ -165,12 +166,7 @@ func (n *node) hasChanges() bool {
 			return true
 		}
 	}
-	for _, item := range n.items {
-		if item.hasChanges() {
-			return true
-		}
-	}
-	return n.isChanged
+	return n.isChanged || slices.ContainsFunc(n.items, (*node).hasChanges)
 }
 
 func (n *node) encode() []byte {

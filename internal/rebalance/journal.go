@@ -294,12 +294,7 @@ func failureSoFar(r *Run, s *cluster.Snapshot) *cluster.FailedElection {
 	restored := map[Partition]bool{}
 	for _, o := range r.Partitions {
 		p := metadata.Topic(o.Topic).Partition(o.ID)
-		if p == nil {
-			restored[o.Partition] = true
-			continue
-		}
-		preferred, _ := p.Preferred()
-		restored[o.Partition] = p.Leader == preferred
+		restored[o.Partition] = p == nil || isLedByPreferred(p)
 	}
 	if failure := r.failure(restored); len(failure.Partitions) > 0 {
 		return failure
@@ -324,7 +319,7 @@ func (j *Journal) hasRegained(r *Run, s *cluster.Snapshot) bool {
 		if p == nil || o.Result == Restored || o.Result == NotNeeded {
 			continue
 		}
-		if preferred, _ := p.Preferred(); p.Leader == preferred {
+		if isLedByPreferred(p) {
 			j.regained[o.Partition] = s.Finished
 		} else if !j.regained[o.Partition].After(r.Ended) {
 			hasAll = false

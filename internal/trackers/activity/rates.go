@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/util/lazymap"
 )
 
 // minRateInterval is the minimum time over which rates are computed.
@@ -82,9 +83,6 @@ func (w *rateWindow) observe(metadata *cluster.TopicMetadata, elapsed, interval 
 	}
 	isNewSlot := w.lengths[w.slot] == 0
 	w.lengths[w.slot] += elapsed
-	if w.topics == nil {
-		w.topics = map[string]topicWindow{}
-	}
 	maps.DeleteFunc(w.topics, func(name string, _ topicWindow) bool { return metadata.Topic(name) == nil })
 	for i := range metadata.Topics {
 		t := &metadata.Topics[i]
@@ -101,7 +99,7 @@ func (w *rateWindow) observe(metadata *cluster.TopicMetadata, elapsed, interval 
 			}
 			p.MeanWriteRate = w.mean(messages, p.WriteRate)
 		}
-		w.topics[t.Name] = window
+		w.topics = lazymap.Put(w.topics, t.Name, window)
 	}
 }
 

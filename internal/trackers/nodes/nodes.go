@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/util/lazymap"
 )
 
 // record is what evenkeel knows about one node.
@@ -66,11 +67,8 @@ type Tracker struct {
 }
 
 func (t *Tracker) record(name string) *record {
-	if t.records == nil {
-		t.records = map[string]*record{}
-	}
 	if t.records[name] == nil {
-		t.records[name] = &record{name: name}
+		t.records = lazymap.Put(t.records, name, &record{name: name})
 	}
 	return t.records[name]
 }

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -154,12 +155,7 @@ func (w *observation) matchDecreasingRule() *rule {
 
 // hasMovedBack reports whether any commit was lower than the one before it, even if the group has made up for that.
 func (w *observation) hasMovedBack() bool {
-	for i := 1; i < len(w.Points); i++ {
-		if w.Points[i].Committed < w.Points[i-1].Committed {
-			return true
-		}
-	}
-	return false
+	return !slices.IsSortedFunc(w.Points, func(a, b window.Point) int { return cmp.Compare(a.Committed, b.Committed) })
 }
 
 func (w *observation) hasReachedEnd() bool {
@@ -167,12 +163,8 @@ func (w *observation) hasReachedEnd() bool {
 }
 
 func (w *observation) lagOnlyGrew() bool {
-	for i := 1; i < len(w.Points); i++ {
-		if w.Points[i].Lag() < w.Points[i-1].Lag() {
-			return false
-		}
-	}
-	return w.Last().Lag() > w.Points[0].Lag()
+	neverFell := slices.IsSortedFunc(w.Points, func(a, b window.Point) int { return cmp.Compare(a.Lag(), b.Lag()) })
+	return neverFell && w.Last().Lag() > w.Points[0].Lag()
 }
 
 // startTrendAfter lets the trend begin with the first commit after a time, once two more commits have followed.

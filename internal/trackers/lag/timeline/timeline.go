@@ -108,9 +108,7 @@ func (t *timeline) observe(end int64, sent, received time.Time, interval time.Du
 	n := len(t.marks)
 	if n > 0 && end < t.marks[n-1].End {
 		// A new leader may briefly report an older end. After an unclean election it is real.
-		if t.regressedSince == 0 {
-			t.regressedSince = receivedMillis
-		}
+		t.regressedSince = cmp.Or(t.regressedSince, receivedMillis)
 		if receivedMillis-t.regressedSince < cluster.TruncationDelay.Milliseconds() {
 			return
 		}
