@@ -40,8 +40,6 @@ type Leadership struct {
 	// IsInconclusive is true if the broker is OnTrial and further waiting proves nothing, because its
 	// replica.lag.time.max.ms is unknown. It takes a replicated message to end the trial.
 	IsInconclusive bool
-	// Registered is the broker's History.RegisteredSince.
-	Registered time.Time
 }
 
 // HasFailedTrial reports whether a broker leads no partition that has kept its followers. A broker that is no longer

@@ -13,7 +13,7 @@ import (
 // unsettled also makes internal topics wait for the other partitions of their broker, but only for
 // another settle time: a replica that leaves the ISR again and again must not block them.
 func (e *evaluation) unsettled(c *Candidate) (string, time.Time) {
-	if e.p.Manual.waived().Settling {
+	if e.p.Manual.waivesSettling() {
 		return "", time.Time{}
 	}
 	ready := e.m.Observer.readyFor(c)
