@@ -76,7 +76,7 @@ func (steps Steps) index(id ID) int {
 
 // String returns texts and commands, each on its own line, so that nobody copies a sentence with a command.
 func (steps Steps) String() string {
-	return steps.join("\n", func(step Step) string {
+	return steps.lines(func(step Step) string {
 		if step.Command == "" {
 			return step.line()
 		}
@@ -86,7 +86,7 @@ func (steps Steps) String() string {
 
 // Text returns the texts without the commands.
 func (steps Steps) Text() string {
-	return steps.join("\n", Step.line)
+	return steps.lines(Step.line)
 }
 
 // line returns the text for outputs that have no labels, in which steps follow each other unless they say otherwise.
@@ -112,12 +112,12 @@ func (steps Steps) Command() string {
 	return strings.Join(commands, " && ")
 }
 
-func (steps Steps) join(separator string, part func(Step) string) string {
+func (steps Steps) lines(part func(Step) string) string {
 	parts := make([]string, 0, 8)
 	for _, step := range steps {
 		if text := part(step); text != "" {
 			parts = append(parts, text)
 		}
 	}
-	return strings.Join(parts, separator)
+	return strings.Join(parts, "\n")
 }
