@@ -68,21 +68,10 @@ func (r *pollState) tryCandidates(ctx context.Context) {
 	search.candidates = candidates
 	for _, server := range search.unproven() {
 		if c := candidates[server]; c.pending != nil && !c.isSlow() {
-			r.awaitAttempt(ctx, server, c.pending)
+			if result, ok := receive(ctx, c.pending); ok {
+				r.recordAttempt(server, result)
+			}
 		}
-	}
-}
-
-// awaitAttempt records a result that has arrived, even if an earlier server has used up the time.
-func (r *pollState) awaitAttempt(ctx context.Context, server string, pending chan attempt) {
-	done := ctx.Done()
-	if len(pending) > 0 {
-		done = nil
-	}
-	select {
-	case result := <-pending:
-		r.recordAttempt(server, result)
-	case <-done:
 	}
 }
 

@@ -13,10 +13,7 @@ type logStarts map[cluster.PartitionName]cluster.Offset
 // readReusedStarts requests the start offsets that this poll has not read of the logs that a broker leads. With an older
 // start, a log that has just shrunk would seem to have smaller messages. After a failure, the offsets are unknown.
 func readReusedStarts(ctx context.Context, r *round.Round, n kafka.Node) logStarts {
-	metadata, ok := r.Metadata.Get()
-	if !ok {
-		return nil
-	}
+	metadata, _ := r.Metadata.Get()
 	requested := map[string][]int32{}
 	for t, p := range metadata.Partitions() {
 		if p.Leader == n.ID && r.ReusedStarts[t.Name] && p.Start.Before(p.End) {
