@@ -7,6 +7,7 @@ import (
 	"github.com/evenkeel/evenkeel/alerts/problems"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/util/humanize"
+	"github.com/evenkeel/evenkeel/internal/util/lazymap"
 )
 
 const (
@@ -44,11 +45,8 @@ func (p *pass) addEarlierChanges(findings []*finding) {
 }
 
 func (in *live) noteTopicsOf(g *cluster.Group, owner string) {
-	if in.readers == nil {
-		in.readers = map[string][]string{}
-	}
 	for _, topic := range TopicsOf(g) {
-		in.readers[topic] = union(in.readers[topic], []string{owner})
+		in.readers = lazymap.Put(in.readers, topic, union(in.readers[topic], []string{owner}))
 	}
 }
 

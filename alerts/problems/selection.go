@@ -133,12 +133,9 @@ func (x *selected) addBrokersOf(g *cluster.Group) {
 
 // coordinatorOf also finds the broker that should be serving a group, but is not.
 func (x *selected) coordinatorOf(g *cluster.Group) int32 {
-	metadata, ok := x.s.Metadata.Get()
-	if !ok || !g.IsUnavailable {
-		return g.Coordinator
-	}
+	metadata, _ := x.s.Metadata.Get()
 	offsets := metadata.Topic(cluster.OffsetsTopic)
-	if offsets == nil || len(offsets.Partitions) == 0 {
+	if !g.IsUnavailable || offsets == nil || len(offsets.Partitions) == 0 {
 		return g.Coordinator
 	}
 	return offsets.Partitions[cluster.CoordinatorPartition(g.Name, int32(len(offsets.Partitions)))].Leader
