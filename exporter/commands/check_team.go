@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -138,20 +137,7 @@ func (c *teamCheck) askShards(ctx context.Context, t target) ([]*SelectionAnswer
 		t = one.clusters[0]
 	}
 	answers, errs := askAll(t.sources, func(s source) (*SelectionAnswer, error) { return c.askSource(ctx, s) })
-	byShard := map[int]*SelectionAnswer{}
-	for i, a := range answers {
-		if a == nil || errs[i] != nil {
-			continue
-		}
-		index := t.sources[i].shard().Index
-		if other := byShard[index]; other == nil || a.Verdict.Rank() > other.Verdict.Rank() {
-			byShard[index] = a
-		}
-	}
-	var shards []*SelectionAnswer
-	for _, index := range slices.Sorted(maps.Keys(byShard)) {
-		shards = append(shards, byShard[index])
-	}
+	shards := worstPerShard(t.sources, answers, func(a *SelectionAnswer) cluster.Verdict { return a.Verdict })
 	lacksShard := func(group string) bool {
 		return !slices.ContainsFunc(t.sources, func(s source) bool { return s.shard().Owns(group) })
 	}

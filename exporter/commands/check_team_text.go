@@ -3,7 +3,6 @@ package commands
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -45,31 +44,15 @@ func (a *SelectionAnswer) report() teamReport {
 	return r
 }
 
-// write writes the answers, after what they lack, and returns the verdict that it has written.
+// write writes the answers, and returns the verdict that it has written.
 func (c *teamCheck) write(r teamResult) (cluster.Verdict, error) {
-	output := struct {
-		Clusters []teamReport `json:"clusters"`
-		Missing  []string     `json:"missing,omitempty"`
-		Verdict  string       `json:"verdict"`
-	}{Clusters: []teamReport{}, Verdict: r.verdict().String()}
-	if r.missing != nil {
-		output.Missing = strings.Split(r.missing.Error(), "\n")
-	}
+	reports := []teamReport{}
 	var text strings.Builder
-	for _, line := range output.Missing {
-		fmt.Fprintf(&text, "%s - %s\n", colors(c.Color).verdict(cluster.Unknown.String()), line)
-	}
 	for _, a := range r.answers {
-		output.Clusters = append(output.Clusters, a.report())
+		reports = append(reports, a.report())
 		c.writeText(&text, a)
 	}
-	if c.JSON {
-		return r.verdict(), writeJSON(c.Out, output)
-	}
-	if _, err := io.WriteString(c.Out, text.String()); err != nil {
-		return r.verdict(), fmt.Errorf("write report: %w", err)
-	}
-	return r.verdict(), nil
+	return r.verdict(), c.writeReports(reports, text.String(), r.missing, r.verdict())
 }
 
 // obstacle returns the most important reason why the verdict is not healthy, or "".
