@@ -11,7 +11,6 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/util/timeouts"
 )
 
 var errNothingOwned = errors.New("has no groups or topics that evenkeel can see: check its patterns in the owners section")
@@ -52,7 +51,7 @@ func (o CheckOptions) checkTeam(ctx context.Context, cfg *config.Config) (cluste
 	if o.Wait > 0 {
 		c.deployment = newDeployment(o.Wait, o.Selection.Owner == "")
 	}
-	lastMessage := ""
+	w := waiter{out: o.progress()}
 	for {
 		r, err := c.ask(ctx)
 		if err != nil {
@@ -62,11 +61,7 @@ func (o CheckOptions) checkTeam(ctx context.Context, cfg *config.Config) (cluste
 		if obstacle == "" || !time.Now().Before(deadline) || !r.mayImprove() {
 			return c.write(r)
 		}
-		if obstacle != lastMessage {
-			fmt.Fprintln(o.progress(), "waiting:", obstacle)
-		}
-		lastMessage = obstacle
-		if !timeouts.Sleep(ctx, min(retryPause, time.Until(deadline))) {
+		if !w.pause(ctx, min(retryPause, time.Until(deadline)), "waiting: "+obstacle) {
 			return cluster.Unknown, ctx.Err()
 		}
 	}
