@@ -91,16 +91,11 @@ func (e *Exporter) controlHandler() http.Handler {
 
 // serveSetting responds with something from which a command sees whether this is the cluster that it means.
 func (e *Exporter) serveSetting(get func(config.Cluster) any) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		watcher := watch.Find(e.currentWatchers(), r.FormValue("cluster"))
-		if watcher == nil {
-			http.Error(w, api.UnknownClusterError(r.FormValue("cluster")).Error(), http.StatusBadRequest)
-			return
-		}
+	return e.forCluster(func(w http.ResponseWriter, r *http.Request, watcher *watch.Watcher) {
 		if watcher.Rebalancer == nil && r.FormValue("any_shard") != "true" {
 			http.Error(w, "it is shard "+watcher.Config.Shard.String(), http.StatusBadRequest)
 			return
 		}
 		api.WriteJSON(w, get(watcher.Config))
-	}
+	})
 }

@@ -18,12 +18,7 @@ import (
 )
 
 // serveRestart answers a command's restart check. Only a POST request makes the instance poll.
-func (e *Exporter) serveRestart(w http.ResponseWriter, r *http.Request) {
-	watcher := watch.Find(e.currentWatchers(), r.FormValue("cluster"))
-	if watcher == nil {
-		http.Error(w, api.UnknownClusterError(r.FormValue("cluster")).Error(), http.StatusBadRequest)
-		return
-	}
+func serveRestart(w http.ResponseWriter, r *http.Request, watcher *watch.Watcher) {
 	if a := answerRestart(w, r, watcher); a != nil {
 		api.WriteJSON(w, a)
 	}

@@ -33,13 +33,7 @@ var (
 )
 
 // serveAlertTest checks a test, starts it, or only reports how far it has got. Each step can be repeated.
-func (e *Exporter) serveAlertTest(w http.ResponseWriter, r *http.Request) {
-	name := r.FormValue("cluster")
-	watcher := watch.Find(e.currentWatchers(), name)
-	if watcher == nil {
-		http.Error(w, api.UnknownClusterError(name).Error(), http.StatusBadRequest)
-		return
-	}
+func (e *Exporter) serveAlertTest(w http.ResponseWriter, r *http.Request, watcher *watch.Watcher) {
 	var q api.AlertTest
 	if err := json.NewDecoder(r.Body).Decode(&q); err != nil || !testID.MatchString(q.ID) {
 		http.Error(w, "invalid request: use evenkeel test-alert", http.StatusBadRequest)
