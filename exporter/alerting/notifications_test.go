@@ -52,9 +52,7 @@ func (o *outage) reload(name, overrides string) {
 	if err != nil {
 		o.Fatal(err)
 	}
-	if err := o.Apply(plan); err != nil {
-		o.Fatal(err)
-	}
+	o.Apply(plan)
 }
 
 func brokerDown(isDue bool) collectors.Alert {

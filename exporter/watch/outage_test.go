@@ -65,7 +65,7 @@ func newInstance(tb testing.TB, groups int, evaluates bool) *instance {
 	plan, err := alerting.NewPlan(cfg)
 	must(err)
 	in.alerts = alerting.NewManager(in.file, prometheus.NewRegistry(), func() error { return nil }, log)
-	must(in.alerts.Apply(plan))
+	in.alerts.Apply(plan)
 	in.watcher, err = watch.New(cfg.Clusters[0], in.file, metrics.NewEncoder(), in.alerts, log)
 	must(err)
 	return in
