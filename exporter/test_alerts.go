@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"regexp"
 	"slices"
@@ -166,14 +167,11 @@ func subjectsOf(s *cluster.Snapshot, label string) (names []string) {
 			names = append(names, fmt.Sprint(s.Brokers[i].ID))
 		}
 	case label == "consumergroup" && hasGroups:
-		all := slices.Concat(groups.Groups, groups.InZooKeeper)
-		for i := range all {
-			names = append(names, all[i].Name)
+		for g := range cluster.AllGroups(groups) {
+			names = append(names, g.Name)
 		}
 	case label == "topic":
-		for name := range s.Traffic.Topics {
-			names = append(names, name)
-		}
+		names = slices.Collect(maps.Keys(s.Traffic.Topics))
 	case label == "zk_server" && s.Ensemble != nil:
 		for i := range s.Ensemble.Servers {
 			names = append(names, s.Ensemble.Servers[i].Name)

@@ -3,6 +3,8 @@ package watch
 import (
 	"context"
 	"log/slog"
+
+	"github.com/evenkeel/evenkeel/internal/util/lazymap"
 )
 
 // maxSimilarLines limits how many lines of one kind a poll logs. In an outage, thousands of groups may begin to lag at
@@ -25,10 +27,7 @@ type burst struct {
 
 // admit counts a line, and reports whether to log it.
 func (b *burst) admit(kind lineKind) bool {
-	if b.counts == nil {
-		b.counts = map[lineKind]int{}
-	}
-	b.counts[kind]++
+	b.counts = lazymap.Put(b.counts, kind, b.counts[kind]+1)
 	if b.counts[kind] == maxSimilarLines+1 {
 		b.exceeded = append(b.exceeded, kind)
 	}

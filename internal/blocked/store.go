@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/util/lazymap"
 )
 
 // FileName is the name of the file in the state directory.
@@ -63,12 +65,9 @@ func (s *Store) Update(clusterID string, change func(*Requests)) {
 }
 
 func (s *Store) apply(clusterID string, change func(*Requests)) {
-	if s.byCluster == nil {
-		s.byCluster = map[string]Requests{}
-	}
 	requests := s.byCluster[clusterID]
 	change(&requests)
-	s.byCluster[clusterID] = requests
+	s.byCluster = lazymap.Put(s.byCluster, clusterID, requests)
 	maps.DeleteFunc(s.byCluster, func(_ string, r Requests) bool { return r.isEmpty() })
 }
 

@@ -169,9 +169,7 @@ func classicGroup(from kmsg.DescribeGroupsResponseGroup) DescribedGroup {
 // newGroupClient returns a member without partitions. Brokers report hosts as "/10.0.0.1".
 func newGroupClient(memberID, id, host string, instanceID *string) cluster.GroupClient {
 	client := cluster.GroupClient{MemberID: memberID, ID: id, Host: strings.TrimPrefix(host, "/"), Assigned: map[string][]int32{}}
-	if instanceID != nil {
-		client.InstanceID = *instanceID
-	}
+	client.InstanceID = text(instanceID)
 	return client
 }
 

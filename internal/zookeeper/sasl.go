@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/go-zookeeper/zk"
+	"golang.org/x/text/encoding/charmap"
 
 	"github.com/evenkeel/evenkeel/internal/util/security"
 )
@@ -88,12 +89,9 @@ func hexMD5(text string) string {
 
 // latin1 returns text in ISO 8859-1 if possible, as the mechanism requires, and otherwise unchanged.
 func latin1(text string) string {
-	var out []byte
-	for _, r := range text {
-		if r > 0xff {
-			return text
-		}
-		out = append(out, byte(r))
+	encoded, err := charmap.ISO8859_1.NewEncoder().String(text)
+	if err != nil {
+		return text
 	}
-	return string(out)
+	return encoded
 }

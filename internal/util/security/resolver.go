@@ -10,6 +10,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/util/lazymap"
 )
 
 const (
@@ -98,11 +100,8 @@ type lookup struct {
 // resolve returns the IP addresses of a host name.
 func (r *Resolver) resolve(ctx context.Context, name string) ([]string, error) {
 	r.mu.Lock()
-	if r.hosts == nil {
-		r.hosts = map[string]*hostRecord{}
-	}
 	if r.hosts[name] == nil {
-		r.hosts[name] = &hostRecord{name: name}
+		r.hosts = lazymap.Put(r.hosts, name, &hostRecord{name: name})
 	}
 	h := r.hosts[name]
 	l := r.start(h)
