@@ -78,21 +78,19 @@ type LogOffsets struct {
 func (c *Client) ListOffsets(ctx context.Context, n Node, position Position, requested map[string][]int32) (LogOffsets, error) {
 	request := kmsg.NewPtrListOffsetsRequest()
 	versions := versionRange{newest: maxListOffsetsVersion}
-	timestamp := int64(Latest)
+	timestamp := int64(position)
 	switch position {
 	case LastStable:
 		request.IsolationLevel = readCommitted
 		versions.oldest = lastStableVersion
+		timestamp = int64(Latest)
 	case LogEnd:
 		request.ReplicaID = debuggingReplicaID
+		timestamp = int64(Latest)
 	case LocalStart:
 		versions = versionRange{oldest: localStartVersion, newest: localStartVersion}
-		timestamp = int64(position)
 	case TieredEnd:
 		versions = versionRange{oldest: tieredEndVersion, newest: tieredEndVersion}
-		timestamp = int64(position)
-	default:
-		timestamp = int64(position)
 	}
 	partitions := 0
 	for _, ids := range requested {
