@@ -31,6 +31,24 @@ func (c *Client) TopicConfigs(ctx context.Context, n Node, topics []string, sett
 	return describeTopicConfigs(ctx, c.to(n, describeConfigsVersions), topics, settings)
 }
 
+// AwaitTopicConfigs is like [Client.TopicConfigs] for a broker that may have to wait for ZooKeeper. The request has a
+// connection of its own, so that others do not wait with it. OnSend is called right before it is written.
+func (c *Client) AwaitTopicConfigs(
+	ctx context.Context,
+	n Node,
+	onSend func(),
+	topics []string,
+	settings ...string,
+) (map[string]map[string]string, map[string]error, error) {
+	to := c.to(n, describeConfigsVersions)
+	to.conn = c.broker(n).zooKeeperConn
+	to.confirm = func() error {
+		onSend()
+		return nil
+	}
+	return describeTopicConfigs(ctx, to, topics, settings)
+}
+
 func describeTopicConfigs(ctx context.Context, to *requestor, topics, settings []string) (map[string]map[string]string, map[string]error, error) {
 	values, errs, err := describeConfigs(ctx, to, kmsg.ConfigResourceTypeTopic, topics, settings)
 	for topic, err := range errs {

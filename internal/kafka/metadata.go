@@ -75,6 +75,16 @@ func (c *Client) ClusterID(ctx context.Context, n Node) (string, error) {
 	return text(response.ClusterID), nil
 }
 
+// NamedController returns the controller that a broker's metadata names, or -1.
+func (c *Client) NamedController(ctx context.Context, n Node) (int32, error) {
+	request := &kmsg.MetadataRequest{Topics: noTopics}
+	response, err := request.RequestWith(ctx, c.to(n, versionRange{newest: maxMetadataVersion}))
+	if err != nil {
+		return -1, err
+	}
+	return response.ControllerID, nil
+}
+
 const maxMetadataVersion = 12
 
 // noTopics is not nil, which would request all topics.
