@@ -14,7 +14,7 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestExporterPage_ShowsNothingOldAsCurrent follows a cluster on a phone, from healthy until all brokers are dead.
+// TestExporterPage_ShowsNothingOldAsCurrent follows a cluster on a phone, from healthy until all servers are dead.
 func TestExporterPage_ShowsNothingOldAsCurrent(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
@@ -47,6 +47,8 @@ func TestExporterPage_ShowsNothingOldAsCurrent(t *testing.T) {
 
 	must(t, c.Broker(0).Kill())
 	must(t, c.Broker(1).Kill())
+	// ZooKeeper would still show the partitions and the reassignment.
+	must(t, c.ZooKeepers()[0].Kill())
 	visit("", "Last known values", "Risks unknown", "!No lasting risks found")
 	const move = `[...document.querySelectorAll('#problems li')].find((e) => e.innerText.includes('A reassignment is copying')).innerText`
 	if text := evaluate[string](b, move); !strings.Contains(text, "not checked in the last poll") {
