@@ -70,21 +70,19 @@ type AlertDelivery struct {
 }
 
 // Subject returns the value of the alert's own label, or "".
-func (q *AlertTest) Subject() string { return q.Subjects[alert.Defaults()[q.Alert].Label] }
+func (q *AlertTest) Subject() string { return q.Subjects[alert.BuiltIn[q.Alert].Label] }
 
 // IsOfShard reports whether a shard sends the alert.
 func (q *AlertTest) IsOfShard(shard config.Shard) bool {
-	if isOfGroupOrTopic(alert.Defaults()[q.Alert]) {
+	if alert.BuiltIn[q.Alert].HasOwner() {
 		return shard.Owns(q.Subject())
 	}
 	return shard.First()
 }
 
-func isOfGroupOrTopic(a alert.Alert) bool { return a.Label == "consumergroup" || a.Label == "topic" }
-
 // Validate checks what does not depend on the instance.
 func (q *AlertTest) Validate() error {
-	a, isKnown := alert.Defaults()[q.Alert]
+	a, isKnown := alert.BuiltIn[q.Alert]
 	switch {
 	case !isKnown:
 		return fmt.Errorf("%w %.200q%s", errUnknownAlert, q.Alert, Suggest(q.Alert, alert.Names()))
@@ -104,7 +102,7 @@ func (q *AlertTest) Validate() error {
 	switch {
 	case q.Severity == "":
 		return nil
-	case a.Severity != "", isOfGroupOrTopic(a):
+	case a.Severity != "", a.HasOwner():
 		return fmt.Errorf("%s %w --severity, because the configuration sets its severity", a.Name, errTestFlag)
 	case q.Severity != "warning" && q.Severity != "critical":
 		return fmt.Errorf("%s %w --severity=%.40q: use warning or critical", a.Name, errTestFlag, q.Severity)

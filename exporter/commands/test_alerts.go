@@ -108,7 +108,7 @@ func (o *AlertTestOptions) checkInstances(ctx context.Context, sources []source)
 	return instances, nil
 }
 
-func (o *AlertTestOptions) isRefutable() bool { return alert.Defaults()[o.Alert].Refuted != "" }
+func (o *AlertTestOptions) isRefutable() bool { return alert.BuiltIn[o.Alert].Refuted != "" }
 
 // follow prints the labels of the test on one instance, and waits until it has got as far as evenkeel can see.
 func (o *AlertTestOptions) follow(ctx context.Context, i *instance, deadline time.Time) (*api.AlertTestStatus, error) {
