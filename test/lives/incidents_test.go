@@ -59,7 +59,7 @@ func TestIncidents(t *testing.T) {
 		"one controller may have crashed": {
 			release: "4.4",
 			steps:   "wait 3m; stop voter 1; wait 1m; start voter 1; wait 2m",
-			want:    []string{"info: Restart of controller 3001: no alert: each node was back in time"},
+			want:    []string{"info: Downtime of controller 3001: no alert: each node was back in time"},
 		},
 		"a roll of the controllers": {
 			release: "4.4",
