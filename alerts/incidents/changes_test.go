@@ -7,6 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/alerts/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/util/lists"
 	"github.com/evenkeel/evenkeel/test/util/clustertest"
 )
 
@@ -65,8 +66,8 @@ func TestChangesPushOutNothingElse(t *testing.T) {
 	for i := range 3 * maxChanges {
 		s.changeTopics(fmt.Sprint(i), "orders")
 	}
-	clustertest.Equal(t, "events of the broker", s.countEvents(isNoChange), maxEvents)
-	clustertest.Equal(t, "changes", s.countEvents(isTopicChange), maxChanges)
+	clustertest.Equal(t, "events of the broker", lists.Count(s.events, isNoChange), maxEvents)
+	clustertest.Equal(t, "changes", lists.Count(s.events, isTopicChange), maxChanges)
 	clustertest.Equal(t, "changes in the timeline", s.live[0].countChanges(), maxTimelineChanges)
 }
 

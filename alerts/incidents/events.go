@@ -8,6 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/util/humanize"
+	"github.com/evenkeel/evenkeel/internal/util/lists"
 )
 
 const (
@@ -155,7 +156,7 @@ func (r *Record) limitEvents() {
 	r.keepNewest(maxChanges, isScaling)
 	r.keepNewest(maxChanges, isGroupChange)
 	r.keepNewest(maxChanges, isTopicChange)
-	for r.countEvents(isNoChange) > maxEvents {
+	for lists.Count(r.events, isNoChange) > maxEvents {
 		hour := r.busiestHour()
 		if len(hour) <= busyHour {
 			break
@@ -170,18 +171,9 @@ func isGroupChange(e Event) bool { return e.Change != "" && len(e.Groups) > 0 &&
 func isTopicChange(e Event) bool { return e.Change != "" && len(e.Groups) == 0 }
 func isNoChange(e Event) bool    { return e.Change == "" }
 
-func (r *Record) countEvents(matches func(Event) bool) (n int) {
-	for _, e := range r.events {
-		if matches(e) {
-			n++
-		}
-	}
-	return n
-}
-
 // keepNewest removes the oldest of some events until they are within a limit.
 func (r *Record) keepNewest(limit int, matches func(Event) bool) {
-	for range r.countEvents(matches) - limit {
+	for range lists.Count(r.events, matches) - limit {
 		i := slices.IndexFunc(r.events, matches)
 		r.events = slices.Delete(r.events, i, i+1)
 	}
@@ -268,7 +260,7 @@ func (r *Record) Recent(now time.Time) Recent {
 	}
 	slices.Reverse(recent.Events)
 	slices.Reverse(recent.Downtimes)
-	if r.countEvents(isNoChange) >= maxEvents {
+	if lists.Count(r.events, isNoChange) >= maxEvents {
 		recent.FullSince = r.events[slices.IndexFunc(r.events, isNoChange)].At
 	}
 	return recent
