@@ -19,4 +19,4 @@ configMapGenerator:
 images:
   - name: ghcr.io/evenkeel/evenkeel
     newName: registry.example.org/evenkeel # the image that you built and pushed
-    newTag: 0.11.0
+    newTag: 0.12.0

@@ -2,8 +2,8 @@ apiVersion: v2
 name: evenkeel
 description: Prometheus exporter, alerts and status page for Kafka clusters and their ZooKeeper ensembles
 type: application
-version: 0.11.0
-appVersion: 0.11.0
+version: 0.12.0
+appVersion: 0.12.0
 kubeVersion: ">=1.23.0-0"
 home: https://github.com/evenkeel/evenkeel
 sources: [https://github.com/evenkeel/evenkeel]
