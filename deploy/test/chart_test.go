@@ -385,7 +385,7 @@ func alerts(spec monitoring.PrometheusRuleSpec) map[string]monitoring.Rule {
 	return all
 }
 
-const lastRelease = "testdata/releases/0.11.0"
+const lastRelease = "testdata/releases/0.12.0"
 
 // TestUpgrade checks that releases in testdata can be upgraded: with `kubectl apply`, and with
 // `helm upgrade`, also with --reuse-values.

@@ -8,10 +8,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "all"
 spec:
   type: ClusterIP
@@ -33,10 +33,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "all"
 spec:
   replicas: 1
@@ -56,10 +56,10 @@ spec:
       labels:
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.11.0"
+        app.kubernetes.io/version: "0.12.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.11.0
+        helm.sh/chart: evenkeel-0.12.0
         app.kubernetes.io/component: "all"
         evenkeel/service: evenkeel
         evenkeel/shard: "0"
@@ -77,7 +77,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: evenkeel
-          image: "registry.example.org/evenkeel:0.11.0"
+          image: "registry.example.org/evenkeel:0.12.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: EVENKEEL_CONFIG
@@ -128,11 +128,12 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: evenkeel
     app.kubernetes.io/part-of: evenkeel
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: evenkeel-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: evenkeel-0.12.0
   annotations:
     helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
+    helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
 spec:
   restartPolicy: Never
   serviceAccountName: "default"
@@ -145,8 +146,8 @@ spec:
       type: RuntimeDefault
   containers:
     - name: check
-      args: [check]
-      image: "registry.example.org/evenkeel:0.11.0"
+      args: ["check","--url=http://evenkeel.monitoring.svc:9308"]
+      image: "registry.example.org/evenkeel:0.12.0"
       imagePullPolicy: IfNotPresent
       env:
         - name: EVENKEEL_CONFIG
@@ -164,5 +165,5 @@ spec:
     - name: config
       secret: {secretName: "my-evenkeel"}
     - name: state
-      emptyDir: {sizeLimit: "1Gi"}
+      emptyDir: {}
 

@@ -8,10 +8,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "all"
 spec:
   maxUnavailable: 1
@@ -31,10 +31,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "all"
 spec:
   maxUnavailable: 1
@@ -55,10 +55,12 @@ metadata:
   labels: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
+  annotations: 
+    argocd.argoproj.io/sync-wave: "-1"
 automountServiceAccountToken: false
 
 ---
@@ -71,10 +73,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "all"
 data:
   evenkeel.yml: |
@@ -98,10 +100,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "all"
 spec:
   type: ClusterIP
@@ -122,10 +124,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "all"
 spec:
   type: ClusterIP
@@ -147,10 +149,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "all"
 spec:
   replicas: 2
@@ -170,10 +172,10 @@ spec:
       labels:
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.11.0"
+        app.kubernetes.io/version: "0.12.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.11.0
+        helm.sh/chart: evenkeel-0.12.0
         app.kubernetes.io/component: "all"
         evenkeel/service: evenkeel-0
         evenkeel/shard: "0"
@@ -192,7 +194,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: evenkeel
-          image: "registry.example.org/evenkeel:0.11.0"
+          image: "registry.example.org/evenkeel:0.12.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: EVENKEEL_CONFIG
@@ -248,10 +250,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "all"
 spec:
   replicas: 2
@@ -271,10 +273,10 @@ spec:
       labels:
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.11.0"
+        app.kubernetes.io/version: "0.12.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.11.0
+        helm.sh/chart: evenkeel-0.12.0
         app.kubernetes.io/component: "all"
         evenkeel/service: evenkeel-1
         evenkeel/shard: "1"
@@ -293,7 +295,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: evenkeel
-          image: "registry.example.org/evenkeel:0.11.0"
+          image: "registry.example.org/evenkeel:0.12.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: EVENKEEL_CONFIG
@@ -351,11 +353,12 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: evenkeel
     app.kubernetes.io/part-of: evenkeel
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: evenkeel-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: evenkeel-0.12.0
   annotations:
     helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
+    helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
 spec:
   restartPolicy: Never
   serviceAccountName: "evenkeel"
@@ -368,8 +371,8 @@ spec:
       type: RuntimeDefault
   containers:
     - name: check
-      args: [check]
-      image: "registry.example.org/evenkeel:0.11.0"
+      args: ["check","--url=http://evenkeel-0.monitoring.svc:9308","--url=http://evenkeel-1.monitoring.svc:9308"]
+      image: "registry.example.org/evenkeel:0.12.0"
       imagePullPolicy: IfNotPresent
       env:
         - name: EVENKEEL_CONFIG
@@ -393,5 +396,5 @@ spec:
     - name: config
       configMap: {name: "evenkeel"}
     - name: state
-      emptyDir: {sizeLimit: "1Gi"}
+      emptyDir: {}
 

@@ -92,7 +92,7 @@ spec:
               fieldPath: metadata.namespace
         - name: EVENKEEL_WEB_EXTERNAL_URL
           value: http://evenkeel.$(POD_NAMESPACE).svc:9308
-        image: registry.example.org/evenkeel:0.11.0
+        image: registry.example.org/evenkeel:0.12.0
         livenessProbe:
           failureThreshold: 6
           httpGet:

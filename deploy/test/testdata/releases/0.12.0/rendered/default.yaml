@@ -8,10 +8,12 @@ metadata:
   labels: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
+  annotations: 
+    argocd.argoproj.io/sync-wave: "-1"
 automountServiceAccountToken: false
 
 ---
@@ -24,10 +26,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "all"
 data:
   evenkeel.yml: |
@@ -37,26 +39,8 @@ data:
     clusters:
     - kafka:
         brokers:
-        - k1.example.org:9093
-        sasl:
-          mechanism: SCRAM-SHA-512
-          password_file: /etc/evenkeel/secrets/kafka/password
-          username: evenkeel
-      name: file
-      zookeeper:
-        auth:
-          password_file: /etc/evenkeel/secrets/zookeeper/password
-          username: evenkeel
-        servers:
-        - zk1.example.org:2281
-    - kafka:
-        brokers:
-        - k2.example.org:9093
-        sasl:
-          mechanism: PLAIN
-          password: ${KAFKA_PASSWORD}
-          username: evenkeel
-      name: variable
+        - kafka:9092
+      name: default
     state_file: /var/lib/evenkeel/state.json
 
 ---
@@ -69,14 +53,18 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "all"
-spec:
-  accessModes: 
-    - ReadWriteOnce
+  # The volume has the history, which must outlive a rollback, a new layout and scaling down.
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+spec: 
+  accessModes: ["ReadWriteOnce"]
   resources:
     requests: {storage: "1Gi"}
 
@@ -90,10 +78,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "all"
 spec:
   type: ClusterIP
@@ -115,10 +103,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "all"
 spec:
   replicas: 1
@@ -136,16 +124,16 @@ spec:
       labels:
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.11.0"
+        app.kubernetes.io/version: "0.12.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.11.0
+        helm.sh/chart: evenkeel-0.12.0
         app.kubernetes.io/component: "all"
         evenkeel/service: evenkeel
         evenkeel/shard: "0"
       annotations:
         # Replaces the pods if the configuration changes.
-        checksum/config: 82fe3e23a59d117c7eefc0bb2e975b6b85036b726b5ef1430376b1e5f15cbd7c
+        checksum/config: bc692cfd9874bb3cf03332318ce409cf8b899132373823bedaea46eaa0f63003
     spec:
       serviceAccountName: "evenkeel"
       # evenkeel does not use the API of Kubernetes. The token for an IAM role is another volume.
@@ -159,17 +147,12 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: evenkeel
-          image: "registry.example.org/evenkeel:0.11.0"
+          image: "registry.example.org/evenkeel:0.12.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: EVENKEEL_CONFIG
               value: /etc/evenkeel/config/evenkeel.yml
             - {name: EVENKEEL_WEB_EXTERNAL_URL, value: "http://evenkeel.monitoring.svc:9308"}
-            - name: KAFKA_PASSWORD
-              valueFrom:
-                secretKeyRef:
-                  key: password
-                  name: kafka
           resources: 
             limits:
               memory: 384Mi
@@ -201,16 +184,10 @@ spec:
             timeoutSeconds: 3
           volumeMounts: 
             - {name: config, mountPath: /etc/evenkeel/config, readOnly: true}
-            - {name: "secret-kafka", mountPath: "/etc/evenkeel/secrets/kafka", readOnly: true}
-            - {name: "secret-zookeeper", mountPath: "/etc/evenkeel/secrets/zookeeper", readOnly: true}
             - {name: state, mountPath: /var/lib/evenkeel}
       volumes: 
         - name: config
           configMap: {name: "evenkeel"}
-        - name: "secret-kafka"
-          secret: {secretName: "kafka"}
-        - name: "secret-zookeeper"
-          secret: {secretName: "zookeeper"}
         - name: state
           persistentVolumeClaim: {claimName: "evenkeel-state"}
 ---
@@ -225,11 +202,12 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: evenkeel
     app.kubernetes.io/part-of: evenkeel
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: evenkeel-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: evenkeel-0.12.0
   annotations:
     helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
+    helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
 spec:
   restartPolicy: Never
   serviceAccountName: "evenkeel"
@@ -243,17 +221,12 @@ spec:
       type: RuntimeDefault
   containers:
     - name: check
-      args: [check]
-      image: "registry.example.org/evenkeel:0.11.0"
+      args: ["check","--url=http://evenkeel.monitoring.svc:9308"]
+      image: "registry.example.org/evenkeel:0.12.0"
       imagePullPolicy: IfNotPresent
       env:
         - name: EVENKEEL_CONFIG
           value: /etc/evenkeel/config/evenkeel.yml
-        - name: KAFKA_PASSWORD
-          valueFrom:
-            secretKeyRef:
-              key: password
-              name: kafka
       resources: 
         limits:
           memory: 384Mi
@@ -268,16 +241,10 @@ spec:
         readOnlyRootFilesystem: true
       volumeMounts: 
         - {name: config, mountPath: /etc/evenkeel/config, readOnly: true}
-        - {name: "secret-kafka", mountPath: "/etc/evenkeel/secrets/kafka", readOnly: true}
-        - {name: "secret-zookeeper", mountPath: "/etc/evenkeel/secrets/zookeeper", readOnly: true}
         - {name: state, mountPath: /var/lib/evenkeel}
   volumes: 
     - name: config
       configMap: {name: "evenkeel"}
-    - name: "secret-kafka"
-      secret: {secretName: "kafka"}
-    - name: "secret-zookeeper"
-      secret: {secretName: "zookeeper"}
     - name: state
-      emptyDir: {sizeLimit: "1Gi"}
+      emptyDir: {}
 

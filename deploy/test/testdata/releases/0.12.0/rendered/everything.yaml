@@ -8,10 +8,10 @@ metadata:
   labels: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     team: streaming
 spec:
   podSelector:
@@ -25,6 +25,10 @@ spec:
         - namespaceSelector:
             matchLabels:
               kubernetes.io/metadata.name: monitoring
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/instance: evenkeel
+              app.kubernetes.io/name: evenkeel
   egress:
     - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
     - to: 
@@ -33,6 +37,10 @@ spec:
         - podSelector:
             matchLabels:
               app: kafka
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/instance: evenkeel
+              app.kubernetes.io/name: evenkeel
 
 ---
 # Source: evenkeel/templates/poddisruptionbudget.yaml
@@ -44,10 +52,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     team: streaming
     app.kubernetes.io/component: "all"
 spec:
@@ -69,12 +77,13 @@ metadata:
   labels: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     team: streaming
   annotations: 
+    argocd.argoproj.io/sync-wave: "0"
     eks.amazonaws.com/role-arn: arn:aws:iam::123456789012:role/evenkeel
 automountServiceAccountToken: false
 
@@ -88,10 +97,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     team: streaming
     app.kubernetes.io/component: "all"
 stringData:
@@ -169,13 +178,13 @@ data:
 kind: ConfigMap
 metadata:
   name: krb5
-  namespace: 'monitoring'
+  namespace: monitoring
 ---
 # Source: evenkeel/templates/extra.yaml
 apiVersion: v1
 kind: ConfigMap
-metadata: {name: ek-more}
-
+metadata:
+  name: ek-more
 
 ---
 # Source: evenkeel/templates/persistentvolumeclaim.yaml
@@ -187,15 +196,19 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     team: streaming
     app.kubernetes.io/component: "all"
-spec:
-  accessModes: 
-    - ReadWriteOnce
+  # The volume has the history, which must outlive a rollback, a new layout and scaling down.
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+spec: 
+  accessModes: ["ReadWriteOnce"]
   resources:
     requests: {storage: "1Gi"}
 ---
@@ -208,15 +221,19 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     team: streaming
     app.kubernetes.io/component: "all"
-spec:
-  accessModes: 
-    - ReadWriteOnce
+  # The volume has the history, which must outlive a rollback, a new layout and scaling down.
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+spec: 
+  accessModes: ["ReadWriteOnce"]
   resources:
     requests: {storage: "1Gi"}
 
@@ -231,10 +248,10 @@ metadata:
     c: d
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     team: streaming
     app.kubernetes.io/component: "all"
   annotations: 
@@ -259,10 +276,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     team: streaming
     app.kubernetes.io/component: "all"
   annotations: 
@@ -284,10 +301,10 @@ spec:
         c: d
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.11.0"
+        app.kubernetes.io/version: "0.12.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.11.0
+        helm.sh/chart: evenkeel-0.12.0
         team: streaming
         app.kubernetes.io/component: "all"
         evenkeel/service: ek
@@ -338,7 +355,6 @@ spec:
           env:
             - name: EVENKEEL_CONFIG
               value: /etc/evenkeel/config/evenkeel.yml
-            - {name: EVENKEEL_STATE_SHARE, value: "true"}
             - {name: EVENKEEL_WEB_ENABLE_ADMIN_API, value: "true"}
             - {name: EVENKEEL_WEB_EXTERNAL_URL, value: "https://evenkeel.example.org"}
             - name: GOMAXPROCS
@@ -428,10 +444,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     team: streaming
     app.kubernetes.io/component: "all"
   annotations: 
@@ -454,10 +470,10 @@ spec:
         c: d
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.11.0"
+        app.kubernetes.io/version: "0.12.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.11.0
+        helm.sh/chart: evenkeel-0.12.0
         team: streaming
         app.kubernetes.io/component: "all"
         evenkeel/replica: "1"
@@ -508,7 +524,6 @@ spec:
           env:
             - name: EVENKEEL_CONFIG
               value: /etc/evenkeel/config/evenkeel.yml
-            - {name: EVENKEEL_STATE_SHARE, value: "true"}
             - {name: EVENKEEL_WEB_ENABLE_ADMIN_API, value: "true"}
             - {name: EVENKEEL_WEB_EXTERNAL_URL, value: "https://evenkeel.example.org"}
             - name: GOMAXPROCS
@@ -599,10 +614,10 @@ metadata:
   labels: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     team: streaming
   annotations: 
     nginx.ingress.kubernetes.io/backend-protocol: HTTPS
@@ -636,10 +651,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     team: streaming
     release: prometheus
 spec:
@@ -679,60 +694,59 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     team: streaming
     release: prometheus
 spec:
   # evenkeel decides when an alert fires. To change a delay, threshold, severity or label, set
   # alerts.overrides.NAME in its configuration. Only annotations, templates and EvenkeelAbsent need new rules.
   #
-  # Alerts keep the labels of the target. If replicas differ in more than instance and pod, drop these
-  # labels with alert_relabel_configs. Some rules wait while another instance disagrees.
+  # The recording rules merge the alerts of replicas, and hold them for two hours while no instance confirms them.
+  # Some alerting rules wait while another instance disagrees.
   #
-  # The recording rule keeps a firing alert while evenkeel is down, or has lost its state.
-  #
-  # Annotations share no variables, so each one finds its text in three steps: $key selects the alert,
-  # $texts keeps the replicas that fire it, and topk takes the current text, or else the last one.
+  # Annotations share no variables, so each one looks up its own text: $key selects the alert, $texts keeps
+  # the instance that has fired it, and topk takes the current text, or else the last one.
   groups:
   - name: "evenkeel"
     rules:
     - expr: |-
-        (
-          # The cluster is absent, or the shard that may have the group or topic.
-          ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, kafka_cluster_id) ALERTS{alertname="EvenkeelAbsent"}
-          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster) ALERTS{alertname="EvenkeelAbsent",kafka_cluster_id=""}
+        # The firing alerts that no instance exports. They are held for a limited time.
+        last_over_time(evenkeel:alerts[5m]) and on (alert, kafka_cluster, broker, collector) ALERTS
+        and on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) (
+          last_over_time(kafka_alert_firing{failure!~"test-.*"}[1h55m])
+          unless on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) kafka_alert_firing
         )
+      record: evenkeel:alerts_gone
+    - expr: |-
+        # Nobody monitors the cluster. The first shard can judge all but groups and topics.
+        evenkeel:alerts_gone and on (kafka_cluster) ALERTS{alertname="EvenkeelAbsent"}
         unless on (kafka_cluster, cluster, kafka_cluster_id) evenkeel_tracking_start_timestamp_seconds{shard=""}
         unless on (kafka_cluster, cluster, kafka_cluster_id, consumergroup, topic) evenkeel_tracking_start_timestamp_seconds{shard="0"}
-        # One replica fires the alert, and a new one is waiting for its delay.
-        or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) kafka_alert_firing
-          and on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) (kafka_problem_start_timestamp_seconds unless on (instance, alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) kafka_alert_firing)
-        or (
-          # The problem is waiting for its delay again.
-          ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) kafka_problem_start_timestamp_seconds
-          # A later failure has become a part of the alert that it stood for.
-          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, failure) (
-            label_replace(ALERTS_FOR_STATE{alertname="KafkaNewFailure"}, "alert", "$1", "failure", "([A-Za-z]+):.*") and on (kafka_cluster, cluster, alert) kafka_problem_start_timestamp_seconds
-          )
-          # The cluster or the group cannot be read.
-          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, kafka_cluster_id) kafka_problem_start_timestamp_seconds{alert=~"KafkaClusterUnreachable|ZooKeeperQuorumLost|KafkaStatusUnknown|KafkaNoController"}
-          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster) (kafka_problem_start_timestamp_seconds{alert=~"KafkaClusterUnreachable|ZooKeeperQuorumLost|KafkaStatusUnknown|KafkaNoController"} and on (instance, kafka_cluster, cluster) evenkeel_cluster_known == 0)
-          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, component) label_replace(evenkeel_collector_success{collector="lag"} == 0, "component", "consumers", "", "")
-            unless on (kafka_cluster, cluster, consumergroup) kafka_consumergroup_status{status!="unknown"} == 1
-          # A group that stopped long ago looks unused.
-          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, consumergroup) kafka_consumergroup_lag_ignored{reason=~"unused|undecided"}
-            unless ALERTS_FOR_STATE{alertname="KafkaConsumerGroupLostMessages"}
+      record: evenkeel:alerts_unmonitored
+    - expr: |-
+        # A new instance without state is waiting for the delay, or may not see the problem.
+        (
+          evenkeel:alerts_gone and on (kafka_cluster, cluster, alert, broker, consumergroup) kafka_problem_start_timestamp_seconds
+          or evenkeel:alerts_gone{failure!=""} and on (kafka_cluster, cluster) kafka_problem_start_timestamp_seconds
+          or evenkeel:alerts_gone and on (kafka_cluster, cluster) kafka_cluster_health >= 2
+          or evenkeel:alerts_gone{consumergroup!=""} and on (kafka_cluster, cluster) kafka_cluster_health
+            unless on (kafka_cluster, cluster, consumergroup) kafka_consumergroup_status{status="ok"} == 1
         )
-        # These cases do not apply if an instance was already tracking the alerts when this one fired.
-        unless ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} >= on (kafka_cluster, cluster, kafka_cluster_id) group_left ()
-          max by (kafka_cluster, cluster, kafka_cluster_id) (min by (kafka_cluster, cluster, kafka_cluster_id, shard) (evenkeel_tracking_start_timestamp_seconds))
+        # An instance that is older than the problem has seen its end.
+        unless evenkeel:alerts_gone >= on (kafka_cluster, cluster, kafka_cluster_id) group_left ()
+          max without (shard) (min by (kafka_cluster, cluster, kafka_cluster_id, shard) (evenkeel_tracking_start_timestamp_seconds))
       record: evenkeel:alerts_unconfirmed
+    - expr: |-
+        # One series per alert, with the start of its problem.
+        min without (instance, pod, node, topology_kubernetes_io_zone, pod_template_hash, pod_template_generation, controller_revision_hash, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, evenkeel_service, evenkeel_shard, evenkeel_replica, kafka_owner) (
+          label_replace(kafka_alert_firing, "owner", "$1", "kafka_owner", "(.+)")
+        ) or evenkeel:alerts_unmonitored or evenkeel:alerts_unconfirmed
+      record: evenkeel:alerts
     - alert: KafkaMetadataLost
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMetadataLost"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaMetadataLost"}
+      expr: evenkeel:alerts{alert="KafkaMetadataLost"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
@@ -740,7 +754,7 @@ spec:
         <<: &diagnosis1
           description: |-
             {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-            {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+            {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
             {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
               {{ $text := label "explanation" . -}}
               {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -754,25 +768,23 @@ spec:
             {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
           problem_url: |-
             {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-            {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+            {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
             {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
               {{ label "problem_url" . }}{{ end }}
           summary: |-
             {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-            {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-            {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+            {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+            {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
               {{ label "summary" . }}
-            {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-            {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+            {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
     - alert: KafkaClusterUnreachable
       expr: |-
-        min without (instance, pod) (kafka_alert_firing{alert="KafkaClusterUnreachable"})
-        unless on (kafka_cluster, cluster) (
-          (kafka_cluster_reachable == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"})
+        evenkeel:alerts{alert="KafkaClusterUnreachable"} unless on (kafka_cluster, cluster) (
+          (kafka_cluster_reachable == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"} unless on (kafka_cluster) ALERTS{alert="KafkaClusterUnreachable"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaClusterUnreachable"}
-          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaClusterUnreachable"}
+          unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
@@ -780,13 +792,12 @@ spec:
         <<: *diagnosis1
     - alert: ZooKeeperQuorumLost
       expr: |-
-        min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperQuorumLost"})
-        unless on (kafka_cluster, cluster) (
-          (zk_ensemble_has_quorum == 1 or kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"})
+        evenkeel:alerts{alert="ZooKeeperQuorumLost"} unless on (kafka_cluster, cluster) (
+          (zk_ensemble_has_quorum == 1 or kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"} unless on (kafka_cluster) ALERTS{alert="ZooKeeperQuorumLost"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="ZooKeeperQuorumLost"}
-          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="ZooKeeperQuorumLost"}
+          unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
@@ -794,29 +805,26 @@ spec:
         <<: *diagnosis1
     - alert: KafkaStatusUnknown
       expr: |-
-        min without (instance, pod) (kafka_alert_firing{alert="KafkaStatusUnknown"})
-        unless on (kafka_cluster, cluster) (
-          (min by (kafka_cluster, cluster, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"})
+        evenkeel:alerts{alert="KafkaStatusUnknown"} unless on (kafka_cluster, cluster) (
+          (min by (kafka_cluster, cluster, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"} unless on (kafka_cluster) ALERTS{alert="KafkaStatusUnknown"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaStatusUnknown"}
-          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaStatusUnknown"}
+          unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaStatusUnknown" }}
         <<: *diagnosis1
     - alert: KafkaOfflinePartitions
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaOfflinePartitions"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaOfflinePartitions"}
+      expr: evenkeel:alerts{alert="KafkaOfflinePartitions"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaOfflinePartitions" }}
         <<: *diagnosis1
     - alert: KafkaUnderMinISR
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderMinISR"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUnderMinISR"}
+      expr: evenkeel:alerts{alert="KafkaUnderMinISR"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
@@ -824,29 +832,26 @@ spec:
         <<: *diagnosis1
     - alert: KafkaNoController
       expr: |-
-        min without (instance, pod) (kafka_alert_firing{alert="KafkaNoController"})
-        unless on (kafka_cluster, cluster) (
-          (kafka_quorum_leader_id >= 0 or kafka_problem_start_timestamp_seconds{alert="KafkaNoController"})
+        evenkeel:alerts{alert="KafkaNoController"} unless on (kafka_cluster, cluster) (
+          (kafka_quorum_leader_id >= 0 or kafka_problem_start_timestamp_seconds{alert="KafkaNoController"} unless on (kafka_cluster) ALERTS{alert="KafkaNoController"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaNoController"}
-          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaNoController"}
+          unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaNoController" }}
         <<: *diagnosis1
     - alert: KafkaMetadataOutdated
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMetadataOutdated"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaMetadataOutdated"}
+      expr: evenkeel:alerts{alert="KafkaMetadataOutdated"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaMetadataOutdated" }}
         <<: *diagnosis1
     - alert: KafkaUncleanElection
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElection"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUncleanElection"}
+      expr: evenkeel:alerts{alert="KafkaUncleanElection"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
@@ -854,45 +859,40 @@ spec:
         <<: *diagnosis1
     - alert: KafkaManyBrokersDown
       expr: |-
-        min without (instance, pod) (kafka_alert_firing{alert="KafkaManyBrokersDown"})
-        unless on (kafka_cluster, cluster) (
-          (kafka_broker_up == 1 and on (kafka_cluster, cluster, broker) kafka_broker_up == 0 or kafka_problem_start_timestamp_seconds{alert="KafkaManyBrokersDown"})
+        evenkeel:alerts{alert="KafkaManyBrokersDown"} unless on (kafka_cluster, cluster) (
+          (kafka_broker_up == 1 and on (kafka_cluster, cluster, broker) kafka_broker_up == 0 or kafka_problem_start_timestamp_seconds{alert="KafkaManyBrokersDown"} unless on (kafka_cluster) ALERTS{alert="KafkaManyBrokersDown"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaManyBrokersDown"}
-          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaManyBrokersDown"}
+          unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaManyBrokersDown" }}
         <<: *diagnosis1
     - alert: ZooKeeperMultipleLeaders
-      expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperMultipleLeaders"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="ZooKeeperMultipleLeaders"}
+      expr: evenkeel:alerts{alert="ZooKeeperMultipleLeaders"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "ZooKeeperMultipleLeaders" }}
         <<: *diagnosis1
     - alert: KafkaNewFailure
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaNewFailure"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaNewFailure"}
+      expr: evenkeel:alerts{alert="KafkaNewFailure"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaNewFailure" }}
         <<: *diagnosis1
     - alert: KafkaClusterReplaced
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaClusterReplaced"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaClusterReplaced"}
+      expr: evenkeel:alerts{alert="KafkaClusterReplaced"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaClusterReplaced" }}
         <<: *diagnosis1
     - alert: KafkaBrokerDown
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerDown"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerDown"}
+      expr: evenkeel:alerts{alert="KafkaBrokerDown"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
@@ -900,13 +900,12 @@ spec:
         <<: *diagnosis1
     - alert: KafkaBrokerUnreachable
       expr: |-
-        min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerUnreachable"})
-        unless on (kafka_cluster, cluster, broker) (
-          (kafka_broker_up == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"})
+        evenkeel:alerts{alert="KafkaBrokerUnreachable"} unless on (kafka_cluster, cluster, broker) (
+          (kafka_broker_up == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"} unless on (kafka_cluster, broker) ALERTS{alert="KafkaBrokerUnreachable"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster, broker) kafka_alert_firing{alert="KafkaBrokerUnreachable"}
-          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerUnreachable"}
+          unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
       keep_firing_for: 5m
       annotations:
         action: Call us.
@@ -916,109 +915,96 @@ spec:
         <<: &diagnosis2
           problem_url: |-
             {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-            {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+            {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
             {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
               {{ label "problem_url" . }}{{ end }}
           summary: |-
             {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-            {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-            {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+            {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+            {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
               {{ label "summary" . }}
-            {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-            {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+            {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
     - alert: KafkaBrokerAcceptsNothing
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerAcceptsNothing"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerAcceptsNothing"}
+      expr: evenkeel:alerts{alert="KafkaBrokerAcceptsNothing"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaBrokerAcceptsNothing" }}
         <<: *diagnosis1
+  - name: "evenkeel-2"
+    rules:
     - alert: KafkaBrokerNotReady
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerNotReady"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerNotReady"}
+      expr: evenkeel:alerts{alert="KafkaBrokerNotReady"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaBrokerNotReady" }}
         <<: *diagnosis1
     - alert: KafkaLogDirOffline
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLogDirOffline"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaLogDirOffline"}
+      expr: evenkeel:alerts{alert="KafkaLogDirOffline"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaLogDirOffline" }}
         <<: *diagnosis1
     - alert: KafkaDiskFilling
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaDiskFilling"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaDiskFilling"}
+      expr: evenkeel:alerts{alert="KafkaDiskFilling"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaDiskFilling" }}
         <<: *diagnosis1
-  - name: "evenkeel-2"
-    rules:
     - alert: KafkaUnderReplicated
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderReplicated"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUnderReplicated"}
+      expr: evenkeel:alerts{alert="KafkaUnderReplicated"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaUnderReplicated" }}
         <<: *diagnosis1
     - alert: KafkaBrokerSlow
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerSlow"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerSlow"}
+      expr: evenkeel:alerts{alert="KafkaBrokerSlow"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaBrokerSlow" }}
         <<: *diagnosis1
     - alert: KafkaWritesSlow
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaWritesSlow"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaWritesSlow"}
+      expr: evenkeel:alerts{alert="KafkaWritesSlow"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaWritesSlow" }}
         <<: *diagnosis1
     - alert: KafkaISRFlapping
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaISRFlapping"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaISRFlapping"}
+      expr: evenkeel:alerts{alert="KafkaISRFlapping"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaISRFlapping" }}
         <<: *diagnosis1
     - alert: KafkaBrokerFlapping
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerFlapping"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerFlapping"}
+      expr: evenkeel:alerts{alert="KafkaBrokerFlapping"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaBrokerFlapping" }}
         <<: *diagnosis1
     - alert: KafkaControllerFlapping
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaControllerFlapping"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaControllerFlapping"}
+      expr: evenkeel:alerts{alert="KafkaControllerFlapping"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaControllerFlapping" }}
         <<: *diagnosis1
     - alert: KafkaLeadershipImbalanced
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLeadershipImbalanced"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaLeadershipImbalanced"}
+      expr: evenkeel:alerts{alert="KafkaLeadershipImbalanced"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaLeadershipImbalanced" }}
         <<: *diagnosis1
     - alert: KafkaQuorumAtRisk
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaQuorumAtRisk"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaQuorumAtRisk"}
+      expr: evenkeel:alerts{alert="KafkaQuorumAtRisk"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
@@ -1026,157 +1012,133 @@ spec:
         <<: *diagnosis1
     - alert: ZooKeeperQuorumAtRisk
       expr: |-
-        min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperQuorumAtRisk"})
-        unless on (kafka_cluster, cluster) (
-          (zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1 or kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"})
+        evenkeel:alerts{alert="ZooKeeperQuorumAtRisk"} unless on (kafka_cluster, cluster) (
+          (zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1 or kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"} unless on (kafka_cluster) ALERTS{alert="ZooKeeperQuorumAtRisk"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="ZooKeeperQuorumAtRisk"}
-          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="ZooKeeperQuorumAtRisk"}
+          unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "ZooKeeperQuorumAtRisk" }}
         <<: *diagnosis1
     - alert: KafkaCertificateExpiring
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaCertificateExpiring"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaCertificateExpiring"}
+      expr: evenkeel:alerts{alert="KafkaCertificateExpiring"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaCertificateExpiring" }}
         <<: *diagnosis1
     - alert: ZooKeeperSlow
-      expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperSlow"}) or
-        on (cluster, kafka_cluster, kafka_cluster_id, failure, zk_server) evenkeel:alerts_unconfirmed{alertname="ZooKeeperSlow"}
+      expr: evenkeel:alerts{alert="ZooKeeperSlow"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "ZooKeeperSlow" }}
         <<: *diagnosis1
     - alert: KafkaMigrationStalled
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMigrationStalled"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaMigrationStalled"}
+      expr: evenkeel:alerts{alert="KafkaMigrationStalled"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaMigrationStalled" }}
         <<: *diagnosis1
     - alert: KafkaConsumerGroupLostMessages
-      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLostMessages"},
-        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
-        failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaConsumerGroupLostMessages"}
+      expr: evenkeel:alerts{alert="KafkaConsumerGroupLostMessages"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaConsumerGroupLostMessages" }}
         <<: *diagnosis1
     - alert: KafkaConsumerGroupWillLoseMessages
-      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupWillLoseMessages"},
-        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
-        failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaConsumerGroupWillLoseMessages"}
+      expr: evenkeel:alerts{alert="KafkaConsumerGroupWillLoseMessages"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaConsumerGroupWillLoseMessages" }}
         <<: *diagnosis1
     - alert: KafkaConsumerGroupLagging
-      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLagging"},
-        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
-        failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaConsumerGroupLagging"}
+      expr: evenkeel:alerts{alert="KafkaConsumerGroupLagging"}
       keep_firing_for: 5m
       annotations:
         note: late
         runbook_url: https://wiki.example.org/{{ "KafkaConsumerGroupLagging" }}
         <<: *diagnosis1
     - alert: KafkaGroupMembersMissing
-      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaGroupMembersMissing"},
-        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
-        failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaGroupMembersMissing"}
+      expr: evenkeel:alerts{alert="KafkaGroupMembersMissing"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaGroupMembersMissing" }}
         <<: *diagnosis1
     - alert: KafkaTopicSilent
-      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaTopicSilent"},
-        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
-        failure, topic) evenkeel:alerts_unconfirmed{alertname="KafkaTopicSilent"}
+      expr: evenkeel:alerts{alert="KafkaTopicSilent"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaTopicSilent" }}
         <<: *diagnosis1
+  - name: "evenkeel-3"
+    rules:
     - alert: KafkaTopicUnexpectedMessages
-      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaTopicUnexpectedMessages"},
-        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
-        failure, topic) evenkeel:alerts_unconfirmed{alertname="KafkaTopicUnexpectedMessages"}
+      expr: evenkeel:alerts{alert="KafkaTopicUnexpectedMessages"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaTopicUnexpectedMessages" }}
         <<: *diagnosis1
     - alert: KafkaBrokerLossRisk
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerLossRisk"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerLossRisk"}
+      expr: evenkeel:alerts{alert="KafkaBrokerLossRisk"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaBrokerLossRisk" }}
         <<: *diagnosis1
     - alert: KafkaRackLossRisk
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaRackLossRisk"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaRackLossRisk"}
+      expr: evenkeel:alerts{alert="KafkaRackLossRisk"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaRackLossRisk" }}
         <<: *diagnosis1
-  - name: "evenkeel-3"
-    rules:
     - alert: KafkaUncleanElectionRisk
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElectionRisk"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUncleanElectionRisk"}
+      expr: evenkeel:alerts{alert="KafkaUncleanElectionRisk"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaUncleanElectionRisk" }}
         <<: *diagnosis1
     - alert: KafkaLeftoverThrottleRisk
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLeftoverThrottleRisk"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaLeftoverThrottleRisk"}
+      expr: evenkeel:alerts{alert="KafkaLeftoverThrottleRisk"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaLeftoverThrottleRisk" }}
         <<: *diagnosis1
     - alert: KafkaStalledReassignmentRisk
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaStalledReassignmentRisk"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaStalledReassignmentRisk"}
+      expr: evenkeel:alerts{alert="KafkaStalledReassignmentRisk"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaStalledReassignmentRisk" }}
         <<: *diagnosis1
     - alert: KafkaHangingTransactionRisk
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaHangingTransactionRisk"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaHangingTransactionRisk"}
+      expr: evenkeel:alerts{alert="KafkaHangingTransactionRisk"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaHangingTransactionRisk" }}
         <<: *diagnosis1
     - alert: KafkaInternalTopicRisk
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaInternalTopicRisk"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaInternalTopicRisk"}
+      expr: evenkeel:alerts{alert="KafkaInternalTopicRisk"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "KafkaInternalTopicRisk" }}
         <<: *diagnosis1
     - alert: EvenkeelElectionFailed
-      expr: min without (instance, pod) (kafka_alert_firing{alert="EvenkeelElectionFailed"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="EvenkeelElectionFailed"}
+      expr: evenkeel:alerts{alert="EvenkeelElectionFailed"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
@@ -1184,67 +1146,57 @@ spec:
         <<: *diagnosis1
     - alert: EvenkeelCollectorFailing
       expr: |-
-        min without (instance, pod) (kafka_alert_firing{alert="EvenkeelCollectorFailing"})
-        unless on (kafka_cluster, cluster, collector) (
-          (evenkeel_collector_success == 1 unless on (kafka_cluster, cluster) evenkeel_shards or kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing"})
+        evenkeel:alerts{alert="EvenkeelCollectorFailing"} unless on (kafka_cluster, cluster, collector) (
+          (evenkeel_collector_success == 1 unless on (kafka_cluster, cluster) evenkeel_shards or kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing"} unless on (kafka_cluster, collector) ALERTS{alert="EvenkeelCollectorFailing"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster, collector) kafka_alert_firing{alert="EvenkeelCollectorFailing"}
-          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure, collector) evenkeel:alerts_unconfirmed{alertname="EvenkeelCollectorFailing"}
+          unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "EvenkeelCollectorFailing" }}
         <<: *diagnosis1
     - alert: EvenkeelDegraded
-      expr: min without (instance, pod) (kafka_alert_firing{alert="EvenkeelDegraded"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="EvenkeelDegraded"}
+      expr: evenkeel:alerts{alert="EvenkeelDegraded"}
       keep_firing_for: 5m
       annotations:
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "EvenkeelDegraded" }}
         <<: *diagnosis1
+    - expr: |-
+        # An instance is expected for a day after it was last seen, and while its target is down,
+        evenkeel_poll_failures_total
+        or (
+          last_over_time(evenkeel_poll_failures_total[1d])
+          or last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1
+          or last_over_time(evenkeel:instances_expected[1h]) and on (job, instance, pod, cluster) up == 0
+        )
+          # unless it is running without the cluster, or now has a cluster label,
+          unless on (job, instance, cluster) (evenkeel_build_info or group by (job, instance) (evenkeel_build_info))
+          unless on (job, instance, kafka_cluster, cluster) (
+            # or the cluster's ID is monitored, and has not had two names for over 15 minutes,
+            last_over_time(evenkeel_cluster_known[1d]) and on (kafka_cluster_id) evenkeel_cluster_known
+            unless on (kafka_cluster_id) count_over_time(
+              (count by (kafka_cluster_id) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1)[25h:1m]
+            ) > 15
+            # or only others have reached the cluster.
+            or max by (job, instance, kafka_cluster, cluster) (last_over_time(evenkeel_cluster_known[1d])) == 0
+              and on (kafka_cluster, cluster) last_over_time(evenkeel_cluster_known[1d]) == 1
+          )
+      record: evenkeel:instances_expected
     - alert: EvenkeelAbsent
       expr: |-
-        max without (instance, pod) (last_over_time(evenkeel_poll_failures_total[1d])) and on (kafka_cluster, cluster) (
-          # Nobody polls the cluster. It is remembered for a day, unless its instance runs without it.
-          (
-            evenkeel_poll_failures_total
-            or last_over_time(evenkeel_poll_failures_total[1d]) unless on (job, instance, cluster) evenkeel_build_info
-            # A cluster was renamed if its ID is still monitored, unless it had two names for over 15 minutes.
-            unless on (job, instance, kafka_cluster, cluster) (
-              last_over_time(evenkeel_cluster_known[1d]) and on (cluster, kafka_cluster_id) evenkeel_cluster_known
-              unless on (cluster, kafka_cluster_id) count_over_time(
-                (count by (cluster, kafka_cluster_id) (group by (cluster, kafka_cluster_id, kafka_cluster) (evenkeel_cluster_known)) > 1)[1d:1m]
-              ) > 15
-              # An instance that never reached the cluster does not count beside one that did.
-              or last_over_time(evenkeel_cluster_known[1d]) == 0 and on (kafka_cluster, cluster) last_over_time(evenkeel_cluster_known[1d]) == 1
-            )
-          ) unless on (kafka_cluster, cluster) time() - evenkeel_poll_timestamp_seconds <= 120
-          # Polls keep failing, or a shard is gone.
-          or min by (kafka_cluster, cluster) (increase(evenkeel_poll_failures_total[10m])) > 4
-          or count by (kafka_cluster, cluster) (count by (kafka_cluster, cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster, cluster) (evenkeel_shards)
-        )
-        # Alerts were not stored.
-        or label_replace(group without (instance, pod) (
-          time() - evenkeel_poll_timestamp_seconds <= 120 unless kafka_alerts
-        ), "dropped", "kafka_alerts", "", "")
-        or label_replace(group without (instance, pod) (
-          kafka_alerts > 0 unless on (instance, kafka_cluster, cluster)
-          count by (instance, kafka_cluster, cluster) (kafka_alert_firing) >= sum by (instance, kafka_cluster, cluster) (kafka_alerts)
-        ), "dropped", "kafka_alert_firing", "", "")
-        # One of several clusters with the default name is gone. A new instance may not have learned its ID yet.
-        or group without (instance, pod, address) (
-            last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1
-            unless on (job, instance, cluster) evenkeel_cluster_known
-            unless on (address) evenkeel_cluster_known == 0
-          ) unless on (kafka_cluster_id) evenkeel_cluster_known and on (kafka_cluster, cluster) evenkeel_cluster_known
-        # After that day, the alert stays while a target of its job is down.
-        or on (kafka_cluster, cluster, kafka_cluster_id) group without (alertname, alertstate) (
-          ALERTS{alertname="EvenkeelAbsent",kafka_cluster!="",kafka_cluster_id=""} unless on (kafka_cluster, cluster) last_over_time(evenkeel_poll_failures_total[23h])
-          or ALERTS{alertname="EvenkeelAbsent",kafka_cluster_id!=""} unless on (kafka_cluster_id) last_over_time(evenkeel_cluster_known[23h])
-        ) and on (job, cluster) up == 0
-        or on () absent(evenkeel_build_info)
+        group without (instance, pod, node, topology_kubernetes_io_zone, pod_template_hash, pod_template_generation, controller_revision_hash, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, evenkeel_service, evenkeel_shard, evenkeel_replica, address) (
+          # Nobody polls the cluster, polls keep failing, or a shard is gone.
+          evenkeel:instances_expected{kafka_cluster_id=""} unless on (kafka_cluster, cluster) (
+            time() - evenkeel_poll_timestamp_seconds <= 120 unless increase(evenkeel_poll_failures_total[10m]) > 4
+            unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster, cluster) (evenkeel_shards)
+          )
+          # One of several unnamed clusters is gone. A new instance may not have learned its ID yet.
+          or evenkeel:instances_expected{kafka_cluster_id!=""} and on (kafka_cluster, cluster) evenkeel_cluster_known
+            unless on (kafka_cluster_id) evenkeel_cluster_known unless on (address) evenkeel_cluster_known == 0
+        ) or on () absent(evenkeel:instances_expected)
       for: 5m
       keep_firing_for: 5m
       labels:
@@ -1253,9 +1205,8 @@ spec:
         severity: critical
         team: streaming
       annotations:
-        description: '{{ with $labels.dropped }}A series limit or an allow-list drops {{ .
-          }}.{{ else }}Prometheus has no current metrics from evenkeel or one of its shards.{{
-          end }} Other alerts cannot fire.'
+        description: Prometheus has no current metrics from evenkeel or one of its shards.
+          Other alerts cannot fire.
         "note": "it's ours:\n ask us\n"
         runbook_url: https://wiki.example.org/{{ "EvenkeelAbsent" }}
         <<: &diagnosis3
@@ -1263,6 +1214,33 @@ spec:
             }}Kafka clusters are{{ end }} not being monitored{{ with $labels.cluster }} ({{
             . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, last_over_time(evenkeel_cluster_known{kafka_cluster_id=%q}[1d]))`
             . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}'
+    - alert: EvenkeelAbsent
+      expr: |-
+        group without (instance, pod, node, topology_kubernetes_io_zone, pod_template_hash, pod_template_generation, controller_revision_hash, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, evenkeel_service, evenkeel_shard, evenkeel_replica) (
+          # The number of alerts is not stored, or not all alerts are.
+          time() - evenkeel_poll_timestamp_seconds <= 120 unless kafka_alerts
+          or kafka_alerts > 0 unless on (instance, kafka_cluster, cluster)
+            count by (instance, kafka_cluster, cluster) (kafka_alert_firing) >= sum by (instance, kafka_cluster, cluster) (kafka_alerts)
+          # The result of the recording rule is not stored.
+          or kafka_alerts and on (kafka_cluster, cluster) (
+            kafka_alert_firing and kafka_alert_firing offset 3m
+            unless on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) evenkeel:alerts
+          )
+        )
+      for: 5m
+      keep_firing_for: 5m
+      labels:
+        component: evenkeel
+        dropped: alerts
+        namespace: kafka
+        severity: critical
+        team: streaming
+      annotations:
+        description: A series limit or an allow-list drops the series of alerts. Other alerts
+          cannot fire.
+        "note": "it's ours:\n ask us\n"
+        runbook_url: https://wiki.example.org/{{ "EvenkeelAbsent" }}
+        <<: *diagnosis3
 
 ---
 # Source: evenkeel/templates/monitor.yaml
@@ -1274,10 +1252,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     team: streaming
     release: prometheus
 spec:
@@ -1321,14 +1299,15 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: evenkeel
     app.kubernetes.io/part-of: evenkeel
-    app.kubernetes.io/version: 0.11.0
+    app.kubernetes.io/version: 0.12.0
     c: d
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     team: streaming
   annotations:
     a: b
     helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
+    helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
 spec:
   restartPolicy: Never
   serviceAccountName: "ek"
@@ -1366,7 +1345,7 @@ spec:
       operator: Exists
   containers:
     - name: check
-      args: [check]
+      args: ["check"]
       image: "registry.example.org/evenkeel@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
       imagePullPolicy: IfNotPresent
       env:
@@ -1402,7 +1381,7 @@ spec:
     - name: web
       secret: {secretName: "web"}
     - name: state
-      emptyDir: {sizeLimit: "1Gi"}
+      emptyDir: {}
     - configMap:
         name: krb5
       name: krb5

@@ -8,10 +8,12 @@ metadata:
   labels: 
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
+  annotations: 
+    argocd.argoproj.io/sync-wave: "-1"
 automountServiceAccountToken: false
 
 ---
@@ -24,10 +26,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "prod-eu"
 data:
   evenkeel.yml: |
@@ -52,10 +54,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "prod-us"
 data:
   evenkeel.yml: |
@@ -79,14 +81,18 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "prod-eu"
-spec:
-  accessModes: 
-    - ReadWriteOnce
+  # The volume has the history, which must outlive a rollback, a new layout and scaling down.
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+spec: 
+  accessModes: ["ReadWriteOnce"]
   storageClassName: "fast"
   resources:
     requests: {storage: "1Gi"}
@@ -100,14 +106,18 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "prod-eu"
-spec:
-  accessModes: 
-    - ReadWriteOnce
+  # The volume has the history, which must outlive a rollback, a new layout and scaling down.
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+spec: 
+  accessModes: ["ReadWriteOnce"]
   storageClassName: "fast"
   resources:
     requests: {storage: "1Gi"}
@@ -121,14 +131,18 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "prod-us"
-spec:
-  accessModes: 
-    - ReadWriteOnce
+  # The volume has the history, which must outlive a rollback, a new layout and scaling down.
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+spec: 
+  accessModes: ["ReadWriteOnce"]
   storageClassName: "fast"
   resources:
     requests: {storage: "1Gi"}
@@ -142,14 +156,18 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "prod-us"
-spec:
-  accessModes: 
-    - ReadWriteOnce
+  # The volume has the history, which must outlive a rollback, a new layout and scaling down.
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+spec: 
+  accessModes: ["ReadWriteOnce"]
   storageClassName: "fast"
   resources:
     requests: {storage: "1Gi"}
@@ -164,10 +182,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "prod-eu"
 spec:
   type: ClusterIP
@@ -188,10 +206,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "prod-eu"
 spec:
   type: ClusterIP
@@ -212,10 +230,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "prod-us"
 spec:
   type: ClusterIP
@@ -236,10 +254,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "prod-us"
 spec:
   type: ClusterIP
@@ -261,10 +279,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "prod-eu"
 spec:
   replicas: 1
@@ -282,10 +300,10 @@ spec:
       labels:
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.11.0"
+        app.kubernetes.io/version: "0.12.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.11.0
+        helm.sh/chart: evenkeel-0.12.0
         app.kubernetes.io/component: "prod-eu"
         evenkeel/service: evenkeel-prod-eu-0
         evenkeel/shard: "0"
@@ -305,7 +323,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: evenkeel
-          image: "registry.example.org/evenkeel:0.11.0"
+          image: "registry.example.org/evenkeel:0.12.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: EVENKEEL_CONFIG
@@ -359,10 +377,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "prod-eu"
 spec:
   replicas: 1
@@ -380,10 +398,10 @@ spec:
       labels:
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.11.0"
+        app.kubernetes.io/version: "0.12.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.11.0
+        helm.sh/chart: evenkeel-0.12.0
         app.kubernetes.io/component: "prod-eu"
         evenkeel/service: evenkeel-prod-eu-1
         evenkeel/shard: "1"
@@ -403,7 +421,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: evenkeel
-          image: "registry.example.org/evenkeel:0.11.0"
+          image: "registry.example.org/evenkeel:0.12.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: EVENKEEL_CONFIG
@@ -457,10 +475,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "prod-us"
 spec:
   replicas: 1
@@ -478,10 +496,10 @@ spec:
       labels:
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.11.0"
+        app.kubernetes.io/version: "0.12.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.11.0
+        helm.sh/chart: evenkeel-0.12.0
         app.kubernetes.io/component: "prod-us"
         evenkeel/service: evenkeel-prod-us-0
         evenkeel/shard: "0"
@@ -501,7 +519,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: evenkeel
-          image: "registry.example.org/evenkeel:0.11.0"
+          image: "registry.example.org/evenkeel:0.12.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: EVENKEEL_CONFIG
@@ -555,10 +573,10 @@ metadata:
   labels:
     app.kubernetes.io/name: "evenkeel"
     app.kubernetes.io/instance: "evenkeel"
-    app.kubernetes.io/version: "0.11.0"
+    app.kubernetes.io/version: "0.12.0"
     app.kubernetes.io/part-of: evenkeel
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: evenkeel-0.11.0
+    helm.sh/chart: evenkeel-0.12.0
     app.kubernetes.io/component: "prod-us"
 spec:
   replicas: 1
@@ -576,10 +594,10 @@ spec:
       labels:
         app.kubernetes.io/name: "evenkeel"
         app.kubernetes.io/instance: "evenkeel"
-        app.kubernetes.io/version: "0.11.0"
+        app.kubernetes.io/version: "0.12.0"
         app.kubernetes.io/part-of: evenkeel
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: evenkeel-0.11.0
+        helm.sh/chart: evenkeel-0.12.0
         app.kubernetes.io/component: "prod-us"
         evenkeel/service: evenkeel-prod-us-1
         evenkeel/shard: "1"
@@ -599,7 +617,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - name: evenkeel
-          image: "registry.example.org/evenkeel:0.11.0"
+          image: "registry.example.org/evenkeel:0.12.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: EVENKEEL_CONFIG
@@ -655,11 +673,12 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: evenkeel
     app.kubernetes.io/part-of: evenkeel
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: evenkeel-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: evenkeel-0.12.0
   annotations:
     helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
+    helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
 spec:
   restartPolicy: Never
   serviceAccountName: "evenkeel"
@@ -673,8 +692,8 @@ spec:
       type: RuntimeDefault
   containers:
     - name: check
-      args: [check]
-      image: "registry.example.org/evenkeel:0.11.0"
+      args: ["check","--url=http://evenkeel-prod-eu-0.monitoring.svc:9308","--url=http://evenkeel-prod-eu-1.monitoring.svc:9308"]
+      image: "registry.example.org/evenkeel:0.12.0"
       imagePullPolicy: IfNotPresent
       env:
         - name: EVENKEEL_CONFIG
@@ -698,7 +717,7 @@ spec:
     - name: config
       configMap: {name: "evenkeel-prod-eu"}
     - name: state
-      emptyDir: {sizeLimit: "1Gi"}
+      emptyDir: {}
 ---
 # Source: evenkeel/templates/test.yaml
 apiVersion: v1
@@ -711,11 +730,12 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: evenkeel
     app.kubernetes.io/part-of: evenkeel
-    app.kubernetes.io/version: 0.11.0
-    helm.sh/chart: evenkeel-0.11.0
+    app.kubernetes.io/version: 0.12.0
+    helm.sh/chart: evenkeel-0.12.0
   annotations:
     helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
+    helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
 spec:
   restartPolicy: Never
   serviceAccountName: "evenkeel"
@@ -729,8 +749,8 @@ spec:
       type: RuntimeDefault
   containers:
     - name: check
-      args: [check]
-      image: "registry.example.org/evenkeel:0.11.0"
+      args: ["check","--url=http://evenkeel-prod-us-0.monitoring.svc:9308","--url=http://evenkeel-prod-us-1.monitoring.svc:9308"]
+      image: "registry.example.org/evenkeel:0.12.0"
       imagePullPolicy: IfNotPresent
       env:
         - name: EVENKEEL_CONFIG
@@ -754,5 +774,5 @@ spec:
     - name: config
       configMap: {name: "evenkeel-prod-us"}
     - name: state
-      emptyDir: {sizeLimit: "1Gi"}
+      emptyDir: {}
 

@@ -29,7 +29,7 @@ secrets: []                     # [{name: ...}]: existing Secrets to mount at /e
 
 layout: one                     # perCluster creates a Deployment for each cluster
 replicaCount: 1                 # instances that monitor the same clusters
-shareState: ""                  # true or false: [share](#state) pauses and maintenance through Kafka; default: true with several replicas
+shareState: ""                  # true or false: always be a member of the [Kafka group](../../../docs/reference/shared-state.md#without-zookeeper); default: true for several replicas without volumes
 shards: 1                       # instances that [share](../../../docs/scaling.md) the groups and topics of large clusters
 metrics:
   minimal: false                # export [only the series](../../../docs/scaling.md#export-fewer-series) for the alerts and three dashboards; the default for each cluster in config
@@ -53,6 +53,11 @@ persistence:
   storageClass: ""              # required if the Kubernetes cluster has no default StorageClass
   accessModes: [ReadWriteOnce]
   existingClaim: ""             # an existing PersistentVolumeClaim for the first replica; not with several shards or per-cluster Deployments
+
+preflight:
+  enabled: true                 # [try an upgrade](#upgrades) in a Job before any pod stops
+  timeoutSeconds: 240           # how long the Job may wait for its image, Secrets and volume
+  volume: ""                    # true or false: the Job tries to get a volume; default: if the new pod needs a new one, but never with Argo CD. Set false if you create PersistentVolumes manually
 
 # The memory request fits about 8,000 partitions and 400 groups. There is no CPU limit, because throttling delays polls
 resources:

@@ -92,7 +92,7 @@ spec:
               fieldPath: metadata.namespace
         - name: EVENKEEL_WEB_EXTERNAL_URL
           value: http://evenkeel.$(POD_NAMESPACE).svc:9308
-        image: registry.example.org/evenkeel:0.11.0
+        image: registry.example.org/evenkeel:0.12.0
         livenessProbe:
           failureThreshold: 6
           httpGet:
@@ -185,41 +185,43 @@ spec:
   - name: evenkeel
     rules:
     - expr: |-
-        (
-          # The cluster is absent, or the shard that may have the group or topic.
-          ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, kafka_cluster_id) ALERTS{alertname="EvenkeelAbsent"}
-          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster) ALERTS{alertname="EvenkeelAbsent",kafka_cluster_id=""}
+        # The firing alerts that no instance exports. They are held for a limited time.
+        last_over_time(evenkeel:alerts[5m]) and on (alert, kafka_cluster, broker, collector) ALERTS
+        and on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) (
+          last_over_time(kafka_alert_firing{failure!~"test-.*"}[1h55m])
+          unless on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) kafka_alert_firing
         )
+      record: evenkeel:alerts_gone
+    - expr: |-
+        # Nobody monitors the cluster. The first shard can judge all but groups and topics.
+        evenkeel:alerts_gone and on (kafka_cluster) ALERTS{alertname="EvenkeelAbsent"}
         unless on (kafka_cluster, cluster, kafka_cluster_id) evenkeel_tracking_start_timestamp_seconds{shard=""}
         unless on (kafka_cluster, cluster, kafka_cluster_id, consumergroup, topic) evenkeel_tracking_start_timestamp_seconds{shard="0"}
-        # One replica fires the alert, and a new one is waiting for its delay.
-        or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) kafka_alert_firing
-          and on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) (kafka_problem_start_timestamp_seconds unless on (instance, alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) kafka_alert_firing)
-        or (
-          # The problem is waiting for its delay again.
-          ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) kafka_problem_start_timestamp_seconds
-          # A later failure has become a part of the alert that it stood for.
-          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, failure) (
-            label_replace(ALERTS_FOR_STATE{alertname="KafkaNewFailure"}, "alert", "$1", "failure", "([A-Za-z]+):.*") and on (kafka_cluster, cluster, alert) kafka_problem_start_timestamp_seconds
-          )
-          # The cluster or the group cannot be read.
-          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, kafka_cluster_id) kafka_problem_start_timestamp_seconds{alert=~"KafkaClusterUnreachable|ZooKeeperQuorumLost|KafkaStatusUnknown|KafkaNoController"}
-          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster) (kafka_problem_start_timestamp_seconds{alert=~"KafkaClusterUnreachable|ZooKeeperQuorumLost|KafkaStatusUnknown|KafkaNoController"} and on (instance, kafka_cluster, cluster) evenkeel_cluster_known == 0)
-          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, component) label_replace(evenkeel_collector_success{collector="lag"} == 0, "component", "consumers", "", "")
-            unless on (kafka_cluster, cluster, consumergroup) kafka_consumergroup_status{status!="unknown"} == 1
-          # A group that stopped long ago looks unused.
-          or ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} and on (kafka_cluster, cluster, consumergroup) kafka_consumergroup_lag_ignored{reason=~"unused|undecided"}
-            unless ALERTS_FOR_STATE{alertname="KafkaConsumerGroupLostMessages"}
+      record: evenkeel:alerts_unmonitored
+    - expr: |-
+        # A new instance without state is waiting for the delay, or may not see the problem.
+        (
+          evenkeel:alerts_gone and on (kafka_cluster, cluster, alert, broker, consumergroup) kafka_problem_start_timestamp_seconds
+          or evenkeel:alerts_gone{failure!=""} and on (kafka_cluster, cluster) kafka_problem_start_timestamp_seconds
+          or evenkeel:alerts_gone and on (kafka_cluster, cluster) kafka_cluster_health >= 2
+          or evenkeel:alerts_gone{consumergroup!=""} and on (kafka_cluster, cluster) kafka_cluster_health
+            unless on (kafka_cluster, cluster, consumergroup) kafka_consumergroup_status{status="ok"} == 1
         )
-        # These cases do not apply if an instance was already tracking the alerts when this one fired.
-        unless ALERTS_FOR_STATE{alert!="",failure!~"test-.*"} >= on (kafka_cluster, cluster, kafka_cluster_id) group_left ()
-          max by (kafka_cluster, cluster, kafka_cluster_id) (min by (kafka_cluster, cluster, kafka_cluster_id, shard) (evenkeel_tracking_start_timestamp_seconds))
+        # An instance that is older than the problem has seen its end.
+        unless evenkeel:alerts_gone >= on (kafka_cluster, cluster, kafka_cluster_id) group_left ()
+          max without (shard) (min by (kafka_cluster, cluster, kafka_cluster_id, shard) (evenkeel_tracking_start_timestamp_seconds))
       record: evenkeel:alerts_unconfirmed
+    - expr: |-
+        # One series per alert, with the start of its problem.
+        min without (instance, pod, node, topology_kubernetes_io_zone, pod_template_hash, pod_template_generation, controller_revision_hash, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, evenkeel_service, evenkeel_shard, evenkeel_replica, kafka_owner) (
+          label_replace(kafka_alert_firing, "owner", "$1", "kafka_owner", "(.+)")
+        ) or evenkeel:alerts_unmonitored or evenkeel:alerts_unconfirmed
+      record: evenkeel:alerts
     - alert: KafkaMetadataLost
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -233,30 +235,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMetadataLost"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaMetadataLost"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaMetadataLost"}
       keep_firing_for: 5m
     - alert: KafkaClusterUnreachable
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -270,36 +270,34 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
       expr: |-
-        min without (instance, pod) (kafka_alert_firing{alert="KafkaClusterUnreachable"})
-        unless on (kafka_cluster, cluster) (
-          (kafka_cluster_reachable == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"})
+        evenkeel:alerts{alert="KafkaClusterUnreachable"} unless on (kafka_cluster, cluster) (
+          (kafka_cluster_reachable == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"} unless on (kafka_cluster) ALERTS{alert="KafkaClusterUnreachable"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaClusterUnreachable"}
-          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaClusterUnreachable"}
+          unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
       keep_firing_for: 5m
     - alert: ZooKeeperQuorumLost
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -313,36 +311,34 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
       expr: |-
-        min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperQuorumLost"})
-        unless on (kafka_cluster, cluster) (
-          (zk_ensemble_has_quorum == 1 or kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"})
+        evenkeel:alerts{alert="ZooKeeperQuorumLost"} unless on (kafka_cluster, cluster) (
+          (zk_ensemble_has_quorum == 1 or kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"} unless on (kafka_cluster) ALERTS{alert="ZooKeeperQuorumLost"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="ZooKeeperQuorumLost"}
-          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="ZooKeeperQuorumLost"}
+          unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
       keep_firing_for: 5m
     - alert: KafkaStatusUnknown
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -356,36 +352,34 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
       expr: |-
-        min without (instance, pod) (kafka_alert_firing{alert="KafkaStatusUnknown"})
-        unless on (kafka_cluster, cluster) (
-          (min by (kafka_cluster, cluster, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"})
+        evenkeel:alerts{alert="KafkaStatusUnknown"} unless on (kafka_cluster, cluster) (
+          (min by (kafka_cluster, cluster, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"} unless on (kafka_cluster) ALERTS{alert="KafkaStatusUnknown"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaStatusUnknown"}
-          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaStatusUnknown"}
+          unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
       keep_firing_for: 5m
     - alert: KafkaOfflinePartitions
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -399,30 +393,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaOfflinePartitions"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaOfflinePartitions"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaOfflinePartitions"}
       keep_firing_for: 5m
     - alert: KafkaUnderMinISR
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -436,30 +428,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderMinISR"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUnderMinISR"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaUnderMinISR"}
       keep_firing_for: 5m
     - alert: KafkaNoController
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -473,36 +463,34 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
       expr: |-
-        min without (instance, pod) (kafka_alert_firing{alert="KafkaNoController"})
-        unless on (kafka_cluster, cluster) (
-          (kafka_quorum_leader_id >= 0 or kafka_problem_start_timestamp_seconds{alert="KafkaNoController"})
+        evenkeel:alerts{alert="KafkaNoController"} unless on (kafka_cluster, cluster) (
+          (kafka_quorum_leader_id >= 0 or kafka_problem_start_timestamp_seconds{alert="KafkaNoController"} unless on (kafka_cluster) ALERTS{alert="KafkaNoController"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaNoController"}
-          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaNoController"}
+          unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
       keep_firing_for: 5m
     - alert: KafkaMetadataOutdated
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -516,30 +504,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMetadataOutdated"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaMetadataOutdated"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaMetadataOutdated"}
       keep_firing_for: 5m
     - alert: KafkaUncleanElection
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -553,30 +539,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElection"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUncleanElection"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaUncleanElection"}
       keep_firing_for: 5m
     - alert: KafkaManyBrokersDown
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -590,36 +574,34 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
       expr: |-
-        min without (instance, pod) (kafka_alert_firing{alert="KafkaManyBrokersDown"})
-        unless on (kafka_cluster, cluster) (
-          (kafka_broker_up == 1 and on (kafka_cluster, cluster, broker) kafka_broker_up == 0 or kafka_problem_start_timestamp_seconds{alert="KafkaManyBrokersDown"})
+        evenkeel:alerts{alert="KafkaManyBrokersDown"} unless on (kafka_cluster, cluster) (
+          (kafka_broker_up == 1 and on (kafka_cluster, cluster, broker) kafka_broker_up == 0 or kafka_problem_start_timestamp_seconds{alert="KafkaManyBrokersDown"} unless on (kafka_cluster) ALERTS{alert="KafkaManyBrokersDown"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaManyBrokersDown"}
-          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaManyBrokersDown"}
+          unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
       keep_firing_for: 5m
     - alert: ZooKeeperMultipleLeaders
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -633,30 +615,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperMultipleLeaders"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="ZooKeeperMultipleLeaders"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="ZooKeeperMultipleLeaders"}
       keep_firing_for: 5m
     - alert: KafkaNewFailure
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -670,30 +650,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaNewFailure"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaNewFailure"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaNewFailure"}
       keep_firing_for: 5m
     - alert: KafkaClusterReplaced
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -707,30 +685,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaClusterReplaced"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaClusterReplaced"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaClusterReplaced"}
       keep_firing_for: 5m
     - alert: KafkaBrokerDown
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -744,30 +720,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerDown"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerDown"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaBrokerDown"}
       keep_firing_for: 5m
     - alert: KafkaBrokerUnreachable
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -781,36 +755,34 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
       expr: |-
-        min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerUnreachable"})
-        unless on (kafka_cluster, cluster, broker) (
-          (kafka_broker_up == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"})
+        evenkeel:alerts{alert="KafkaBrokerUnreachable"} unless on (kafka_cluster, cluster, broker) (
+          (kafka_broker_up == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"} unless on (kafka_cluster, broker) ALERTS{alert="KafkaBrokerUnreachable"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster, broker) kafka_alert_firing{alert="KafkaBrokerUnreachable"}
-          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerUnreachable"}
+          unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
       keep_firing_for: 5m
     - alert: KafkaBrokerAcceptsNothing
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -824,30 +796,30 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerAcceptsNothing"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerAcceptsNothing"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaBrokerAcceptsNothing"}
       keep_firing_for: 5m
+  - name: evenkeel-2
+    rules:
     - alert: KafkaBrokerNotReady
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -861,30 +833,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerNotReady"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerNotReady"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaBrokerNotReady"}
       keep_firing_for: 5m
     - alert: KafkaLogDirOffline
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -898,30 +868,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLogDirOffline"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaLogDirOffline"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaLogDirOffline"}
       keep_firing_for: 5m
     - alert: KafkaDiskFilling
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -935,32 +903,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaDiskFilling"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaDiskFilling"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaDiskFilling"}
       keep_firing_for: 5m
-  - name: evenkeel-2
-    rules:
     - alert: KafkaUnderReplicated
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -974,30 +938,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderReplicated"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUnderReplicated"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaUnderReplicated"}
       keep_firing_for: 5m
     - alert: KafkaBrokerSlow
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1011,30 +973,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerSlow"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerSlow"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaBrokerSlow"}
       keep_firing_for: 5m
     - alert: KafkaWritesSlow
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1048,30 +1008,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaWritesSlow"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaWritesSlow"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaWritesSlow"}
       keep_firing_for: 5m
     - alert: KafkaISRFlapping
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1085,30 +1043,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaISRFlapping"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaISRFlapping"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaISRFlapping"}
       keep_firing_for: 5m
     - alert: KafkaBrokerFlapping
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1122,30 +1078,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerFlapping"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, broker) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerFlapping"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaBrokerFlapping"}
       keep_firing_for: 5m
     - alert: KafkaControllerFlapping
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1159,30 +1113,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaControllerFlapping"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaControllerFlapping"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaControllerFlapping"}
       keep_firing_for: 5m
     - alert: KafkaLeadershipImbalanced
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1196,30 +1148,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLeadershipImbalanced"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaLeadershipImbalanced"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaLeadershipImbalanced"}
       keep_firing_for: 5m
     - alert: KafkaQuorumAtRisk
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1233,30 +1183,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaQuorumAtRisk"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaQuorumAtRisk"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaQuorumAtRisk"}
       keep_firing_for: 5m
     - alert: ZooKeeperQuorumAtRisk
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1270,36 +1218,34 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
       expr: |-
-        min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperQuorumAtRisk"})
-        unless on (kafka_cluster, cluster) (
-          (zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1 or kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"})
+        evenkeel:alerts{alert="ZooKeeperQuorumAtRisk"} unless on (kafka_cluster, cluster) (
+          (zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1 or kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"} unless on (kafka_cluster) ALERTS{alert="ZooKeeperQuorumAtRisk"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster) kafka_alert_firing{alert="ZooKeeperQuorumAtRisk"}
-          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="ZooKeeperQuorumAtRisk"}
+          unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
       keep_firing_for: 5m
     - alert: KafkaCertificateExpiring
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1313,30 +1259,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaCertificateExpiring"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaCertificateExpiring"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaCertificateExpiring"}
       keep_firing_for: 5m
     - alert: ZooKeeperSlow
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1350,30 +1294,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperSlow"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure, zk_server) evenkeel:alerts_unconfirmed{alertname="ZooKeeperSlow"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="ZooKeeperSlow"}
       keep_firing_for: 5m
     - alert: KafkaMigrationStalled
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1387,30 +1329,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMigrationStalled"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaMigrationStalled"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaMigrationStalled"}
       keep_firing_for: 5m
     - alert: KafkaConsumerGroupLostMessages
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1424,31 +1364,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLostMessages"},
-        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
-        failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaConsumerGroupLostMessages"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaConsumerGroupLostMessages"}
       keep_firing_for: 5m
     - alert: KafkaConsumerGroupWillLoseMessages
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1462,31 +1399,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupWillLoseMessages"},
-        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
-        failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaConsumerGroupWillLoseMessages"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaConsumerGroupWillLoseMessages"}
       keep_firing_for: 5m
     - alert: KafkaConsumerGroupLagging
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1500,31 +1434,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLagging"},
-        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
-        failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaConsumerGroupLagging"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaConsumerGroupLagging"}
       keep_firing_for: 5m
     - alert: KafkaGroupMembersMissing
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1538,31 +1469,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaGroupMembersMissing"},
-        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
-        failure, consumergroup) evenkeel:alerts_unconfirmed{alertname="KafkaGroupMembersMissing"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaGroupMembersMissing"}
       keep_firing_for: 5m
     - alert: KafkaTopicSilent
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1576,31 +1504,30 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaTopicSilent"},
-        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
-        failure, topic) evenkeel:alerts_unconfirmed{alertname="KafkaTopicSilent"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaTopicSilent"}
       keep_firing_for: 5m
+  - name: evenkeel-3
+    rules:
     - alert: KafkaTopicUnexpectedMessages
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1614,31 +1541,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaTopicUnexpectedMessages"},
-        "owner", "$1", "kafka_owner", "(.+)")) or on (cluster, kafka_cluster, kafka_cluster_id,
-        failure, topic) evenkeel:alerts_unconfirmed{alertname="KafkaTopicUnexpectedMessages"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaTopicUnexpectedMessages"}
       keep_firing_for: 5m
     - alert: KafkaBrokerLossRisk
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1652,30 +1576,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerLossRisk"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaBrokerLossRisk"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaBrokerLossRisk"}
       keep_firing_for: 5m
     - alert: KafkaRackLossRisk
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1689,32 +1611,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaRackLossRisk"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaRackLossRisk"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaRackLossRisk"}
       keep_firing_for: 5m
-  - name: evenkeel-3
-    rules:
     - alert: KafkaUncleanElectionRisk
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1728,30 +1646,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElectionRisk"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaUncleanElectionRisk"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaUncleanElectionRisk"}
       keep_firing_for: 5m
     - alert: KafkaLeftoverThrottleRisk
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1765,30 +1681,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLeftoverThrottleRisk"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaLeftoverThrottleRisk"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaLeftoverThrottleRisk"}
       keep_firing_for: 5m
     - alert: KafkaStalledReassignmentRisk
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1802,30 +1716,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaStalledReassignmentRisk"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaStalledReassignmentRisk"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaStalledReassignmentRisk"}
       keep_firing_for: 5m
     - alert: KafkaHangingTransactionRisk
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1839,30 +1751,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaHangingTransactionRisk"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaHangingTransactionRisk"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaHangingTransactionRisk"}
       keep_firing_for: 5m
     - alert: KafkaInternalTopicRisk
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1876,30 +1786,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaInternalTopicRisk"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="KafkaInternalTopicRisk"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="KafkaInternalTopicRisk"}
       keep_firing_for: 5m
     - alert: EvenkeelElectionFailed
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1913,30 +1821,28 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="EvenkeelElectionFailed"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="EvenkeelElectionFailed"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="EvenkeelElectionFailed"}
       keep_firing_for: 5m
     - alert: EvenkeelCollectorFailing
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1950,36 +1856,34 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
       expr: |-
-        min without (instance, pod) (kafka_alert_firing{alert="EvenkeelCollectorFailing"})
-        unless on (kafka_cluster, cluster, collector) (
-          (evenkeel_collector_success == 1 unless on (kafka_cluster, cluster) evenkeel_shards or kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing"})
+        evenkeel:alerts{alert="EvenkeelCollectorFailing"} unless on (kafka_cluster, cluster, collector) (
+          (evenkeel_collector_success == 1 unless on (kafka_cluster, cluster) evenkeel_shards or kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing"} unless on (kafka_cluster, collector) ALERTS{alert="EvenkeelCollectorFailing"})
           and on (instance, kafka_cluster) kafka_cluster_health
           unless on (instance, kafka_cluster, collector) kafka_alert_firing{alert="EvenkeelCollectorFailing"}
-          unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
-        ) or on (cluster, kafka_cluster, kafka_cluster_id, failure, collector) evenkeel:alerts_unconfirmed{alertname="EvenkeelCollectorFailing"}
+          unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+        )
       keep_firing_for: 5m
     - alert: EvenkeelDegraded
       annotations:
         description: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $text := label "explanation" . -}}
             {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
@@ -1993,30 +1897,48 @@ spec:
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+          {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
           {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
             {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
           {{ $key := "alert!=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
-          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+          {{ $texts := printf "kafka_alert_info{%s} and on (instance) kafka_alert_firing{%[1]s} == %f" $key $value -}}
+          {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[2h:30s]))" $texts | query -}}
             {{ label "summary" . }}
-          {{- else }}{{ range printf "topk(1, max_over_time(timestamp(last_over_time(kafka_alert_info{%s}[5m]) == 1)[1d:5m]))" $key | query }}{{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
-      expr: min without (instance, pod) (kafka_alert_firing{alert="EvenkeelDegraded"})
-        or on (cluster, kafka_cluster, kafka_cluster_id, failure) evenkeel:alerts_unconfirmed{alertname="EvenkeelDegraded"}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+      expr: evenkeel:alerts{alert="EvenkeelDegraded"}
       keep_firing_for: 5m
+    - expr: |-
+        # An instance is expected for a day after it was last seen, and while its target is down,
+        evenkeel_poll_failures_total
+        or (
+          last_over_time(evenkeel_poll_failures_total[1d])
+          or last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1
+          or last_over_time(evenkeel:instances_expected[1h]) and on (job, instance, pod, cluster) up == 0
+        )
+          # unless it is running without the cluster, or now has a cluster label,
+          unless on (job, instance, cluster) (evenkeel_build_info or group by (job, instance) (evenkeel_build_info))
+          unless on (job, instance, kafka_cluster, cluster) (
+            # or the cluster's ID is monitored, and has not had two names for over 15 minutes,
+            last_over_time(evenkeel_cluster_known[1d]) and on (kafka_cluster_id) evenkeel_cluster_known
+            unless on (kafka_cluster_id) count_over_time(
+              (count by (kafka_cluster_id) (group by (kafka_cluster, cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1)[25h:1m]
+            ) > 15
+            # or only others have reached the cluster.
+            or max by (job, instance, kafka_cluster, cluster) (last_over_time(evenkeel_cluster_known[1d])) == 0
+              and on (kafka_cluster, cluster) last_over_time(evenkeel_cluster_known[1d]) == 1
+          )
+      record: evenkeel:instances_expected
     - alert: EvenkeelAbsent
       annotations:
-        description: '{{ with $labels.dropped }}A series limit or an allow-list drops
-          {{ . }}.{{ else }}Prometheus has no current metrics from evenkeel or one
-          of its shards.{{ end }} Other alerts cannot fire.'
+        description: Prometheus has no current metrics from evenkeel or one of its
+          shards. Other alerts cannot fire.
         runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelAbsent.md
         summary: '{{ if $labels.kafka_cluster }}Cluster {{ $labels.kafka_cluster }}
           is{{ else }}Kafka clusters are{{ end }} not being monitored{{ with $labels.cluster
@@ -2024,49 +1946,48 @@ spec:
           `topk(1, last_over_time(evenkeel_cluster_known{kafka_cluster_id=%q}[1d]))`
           . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}'
       expr: |-
-        max without (instance, pod) (last_over_time(evenkeel_poll_failures_total[1d])) and on (kafka_cluster, cluster) (
-          # Nobody polls the cluster. It is remembered for a day, unless its instance runs without it.
-          (
-            evenkeel_poll_failures_total
-            or last_over_time(evenkeel_poll_failures_total[1d]) unless on (job, instance, cluster) evenkeel_build_info
-            # A cluster was renamed if its ID is still monitored, unless it had two names for over 15 minutes.
-            unless on (job, instance, kafka_cluster, cluster) (
-              last_over_time(evenkeel_cluster_known[1d]) and on (cluster, kafka_cluster_id) evenkeel_cluster_known
-              unless on (cluster, kafka_cluster_id) count_over_time(
-                (count by (cluster, kafka_cluster_id) (group by (cluster, kafka_cluster_id, kafka_cluster) (evenkeel_cluster_known)) > 1)[1d:1m]
-              ) > 15
-              # An instance that never reached the cluster does not count beside one that did.
-              or last_over_time(evenkeel_cluster_known[1d]) == 0 and on (kafka_cluster, cluster) last_over_time(evenkeel_cluster_known[1d]) == 1
-            )
-          ) unless on (kafka_cluster, cluster) time() - evenkeel_poll_timestamp_seconds <= 120
-          # Polls keep failing, or a shard is gone.
-          or min by (kafka_cluster, cluster) (increase(evenkeel_poll_failures_total[10m])) > 4
-          or count by (kafka_cluster, cluster) (count by (kafka_cluster, cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster, cluster) (evenkeel_shards)
-        )
-        # Alerts were not stored.
-        or label_replace(group without (instance, pod) (
-          time() - evenkeel_poll_timestamp_seconds <= 120 unless kafka_alerts
-        ), "dropped", "kafka_alerts", "", "")
-        or label_replace(group without (instance, pod) (
-          kafka_alerts > 0 unless on (instance, kafka_cluster, cluster)
-          count by (instance, kafka_cluster, cluster) (kafka_alert_firing) >= sum by (instance, kafka_cluster, cluster) (kafka_alerts)
-        ), "dropped", "kafka_alert_firing", "", "")
-        # One of several clusters with the default name is gone. A new instance may not have learned its ID yet.
-        or group without (instance, pod, address) (
-            last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1
-            unless on (job, instance, cluster) evenkeel_cluster_known
-            unless on (address) evenkeel_cluster_known == 0
-          ) unless on (kafka_cluster_id) evenkeel_cluster_known and on (kafka_cluster, cluster) evenkeel_cluster_known
-        # After that day, the alert stays while a target of its job is down.
-        or on (kafka_cluster, cluster, kafka_cluster_id) group without (alertname, alertstate) (
-          ALERTS{alertname="EvenkeelAbsent",kafka_cluster!="",kafka_cluster_id=""} unless on (kafka_cluster, cluster) last_over_time(evenkeel_poll_failures_total[23h])
-          or ALERTS{alertname="EvenkeelAbsent",kafka_cluster_id!=""} unless on (kafka_cluster_id) last_over_time(evenkeel_cluster_known[23h])
-        ) and on (job, cluster) up == 0
-        or on () absent(evenkeel_build_info)
+        group without (instance, pod, node, topology_kubernetes_io_zone, pod_template_hash, pod_template_generation, controller_revision_hash, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, evenkeel_service, evenkeel_shard, evenkeel_replica, address) (
+          # Nobody polls the cluster, polls keep failing, or a shard is gone.
+          evenkeel:instances_expected{kafka_cluster_id=""} unless on (kafka_cluster, cluster) (
+            time() - evenkeel_poll_timestamp_seconds <= 120 unless increase(evenkeel_poll_failures_total[10m]) > 4
+            unless on (kafka_cluster, cluster) count by (kafka_cluster, cluster) (group by (kafka_cluster, cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster, cluster) (evenkeel_shards)
+          )
+          # One of several unnamed clusters is gone. A new instance may not have learned its ID yet.
+          or evenkeel:instances_expected{kafka_cluster_id!=""} and on (kafka_cluster, cluster) evenkeel_cluster_known
+            unless on (kafka_cluster_id) evenkeel_cluster_known unless on (address) evenkeel_cluster_known == 0
+        ) or on () absent(evenkeel:instances_expected)
       for: 2m
       keep_firing_for: 5m
       labels:
         component: evenkeel
+        severity: critical
+    - alert: EvenkeelAbsent
+      annotations:
+        description: A series limit or an allow-list drops the series of alerts. Other
+          alerts cannot fire.
+        runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelAbsent.md
+        summary: '{{ if $labels.kafka_cluster }}Cluster {{ $labels.kafka_cluster }}
+          is{{ else }}Kafka clusters are{{ end }} not being monitored{{ with $labels.cluster
+          }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf
+          `topk(1, last_over_time(evenkeel_cluster_known{kafka_cluster_id=%q}[1d]))`
+          . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}'
+      expr: |-
+        group without (instance, pod, node, topology_kubernetes_io_zone, pod_template_hash, pod_template_generation, controller_revision_hash, statefulset_kubernetes_io_pod_name, apps_kubernetes_io_pod_index, app_kubernetes_io_version, helm_sh_chart, evenkeel_service, evenkeel_shard, evenkeel_replica) (
+          # The number of alerts is not stored, or not all alerts are.
+          time() - evenkeel_poll_timestamp_seconds <= 120 unless kafka_alerts
+          or kafka_alerts > 0 unless on (instance, kafka_cluster, cluster)
+            count by (instance, kafka_cluster, cluster) (kafka_alert_firing) >= sum by (instance, kafka_cluster, cluster) (kafka_alerts)
+          # The result of the recording rule is not stored.
+          or kafka_alerts and on (kafka_cluster, cluster) (
+            kafka_alert_firing and kafka_alert_firing offset 3m
+            unless on (alert, cluster, kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure) evenkeel:alerts
+          )
+        )
+      for: 2m
+      keep_firing_for: 5m
+      labels:
+        component: evenkeel
+        dropped: alerts
         severity: critical
 ---
 apiVersion: monitoring.coreos.com/v1
