@@ -22,7 +22,7 @@ func TestDocumentedYAML(t *testing.T) {
 			key := parseYAML(t, example).Content[0].Value
 			t.Run(page+" "+key, func(t *testing.T) {
 				switch key {
-				case "route", "scrape_configs", "metric_relabel_configs":
+				case "route", "templates", "scrape_configs", "metric_relabel_configs":
 					// These configure other programs.
 				case "clusters", "alerts", "state_file":
 					checkUnchanged(t, "config:"+indent(example))
