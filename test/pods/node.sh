@@ -37,7 +37,7 @@ install_tools() {
 	apt-get -qq -o DPkg::Lock::Timeout=600 update
 	apt-get -qq -o DPkg::Lock::Timeout=600 install -y --no-install-recommends buildah iptables >/dev/null
 	conda "$tools" kubernetes-server=1.34 kubernetes-node=1.34 kubernetes-client=1.34 kubernetes-helm=4 etcd coredns
-	# conda-forge's Helm 3 is older than 3.22, which is the first that can roll back to a kept claim.
+	# conda-forge lacks the latest Helm 3.
 	GOBIN=$tools/helm3/bin go install helm.sh/helm/v3/cmd/helm@v3.22.2
 	ln -s ../helm3/bin/helm "$tools/bin/helm3"
 	# These are only unpacked, because containerd would start a service, and busybox-static would replace a package.

@@ -130,10 +130,15 @@ func TestDeployPods_ClaimsAreKept(t *testing.T) {
 		sh(t, "%s upgrade %s --set=replicaCount=2 --wait", helm, release)
 		const claims = "kubectl get pvc evenkeel-state evenkeel-replica-1-state --output=jsonpath='{..uid} {..deletionTimestamp}'"
 		before := sh(t, claims)
+		undo := "rollback evenkeel 2"
+		// Helm 3 cannot roll back to a resource that exists, but is not in the current revision.
+		if helm == "helm3" {
+			undo = "upgrade " + release + " --set=replicaCount=2 --wait"
+		}
 		for _, command := range []string{
 			"upgrade " + release,
 			"upgrade " + release + " --set=layout=perCluster",
-			"rollback evenkeel 2",
+			undo,
 			"rollback evenkeel 1",
 			"uninstall evenkeel",
 			"install " + release + " --set=replicaCount=2 --wait",
