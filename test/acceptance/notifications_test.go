@@ -96,6 +96,11 @@ func TestAlertsNotifications_Delivery(t *testing.T) {
 	must(t, c.CreateTopic(ctx, "orders.DLT", onThreeBrokers))
 	clicks, err := c.StartProducer(ctx, "clicks", 20)
 	must(t, err)
+	// The consumer joins before evenkeel starts, or the first notification may be about a group without members.
+	const group = "billing <!here>"
+	must(t, c.CommitOffset(ctx, group, "orders", 0, 7))
+	_, err = c.StartJavaConsumer(ctx, testbed.JavaConsumerSpec{Group: group, Topics: []string{"orders"}, NeverCommits: true})
+	must(t, err)
 	own := startInbox(t)
 	ofPrometheus := startInbox(t)
 	address := testbed.FreeAddress(t)
@@ -121,10 +126,6 @@ web: {external_url: "http://%s/"}
 		t.Fatal(errs)
 	}
 	startPrometheus(t, p.url, ofPrometheus.alertmanager.url, "2s", []string{filepath.Join(rules, "*.yml")})
-	const group = "billing <!here>"
-	must(t, c.CommitOffset(ctx, group, "orders", 0, 7))
-	_, err = c.StartJavaConsumer(ctx, testbed.JavaConsumerSpec{Group: group, Topics: []string{"orders"}, NeverCommits: true})
-	must(t, err)
 	p.waitForMetrics("clicks arrive", time.Minute, `kafka_topic_last_message_timestamp_seconds{env="production",topic="clicks"} >0`)
 	must(t, clicks.Stop(ctx))
 	must(t, c.Produce(ctx, "orders.DLT", 0, 1))
