@@ -20,7 +20,7 @@ import (
 
 // These sets are not in JarSets, because they are large and only one test needs them.
 const (
-	springJars = "spring-boot-3.5.16"
+	springJars = "spring-boot-4.2.0"
 	flinkJars  = "flink-2.2.1"
 	mirrorJars = "connect-mirror-3.9.2"
 )

@@ -122,7 +122,7 @@ func JarSets() []string {
 const appJars = "connect-runtime-4.4.0"
 
 // AxeJars is a set whose only jar contains axe.min.js, an accessibility checker for web pages.
-const AxeJars = "selenium-4.11.0"
+const AxeJars = "selenium-4.14.1"
 
 func findKafka(version string) (kafkaRelease, error) {
 	for _, r := range kafkaReleases {

@@ -6,12 +6,12 @@ import org.apache.kafka.common.serialization.Deserializer;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
+import org.springframework.kafka.annotation.BackOff;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.annotation.RetryableTopic;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.kafka.listener.DeadLetterPublishingRecoverer;
 import org.springframework.kafka.listener.DefaultErrorHandler;
-import org.springframework.retry.annotation.Backoff;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.util.backoff.FixedBackOff;
 
@@ -37,7 +37,7 @@ public class SpringApp {
         }
     }
 
-    @RetryableTopic(attempts = "3", backoff = @Backoff(delay = 1000, multiplier = 45, maxDelay = 45_000))
+    @RetryableTopic(attempts = "3", backOff = @BackOff(delay = 1000, multiplier = 45, maxDelay = 45_000))
     @KafkaListener(groupId = "charging", topics = "payments")
     void charge(ConsumerRecord<String, String> record) {
         if (!record.topic().endsWith("-45000")) {

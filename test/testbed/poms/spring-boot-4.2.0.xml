@@ -9,14 +9,14 @@
     <relativePath>parent.xml</relativePath>
   </parent>
   <artifactId>spring-boot</artifactId>
-  <version>3.5.16</version>
+  <version>4.2.0</version>
   <packaging>pom</packaging>
   <dependencyManagement>
     <dependencies>
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
-        <version>3.5.16</version>
+        <version>4.2.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -25,13 +25,8 @@
   <dependencies>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter</artifactId>
-      <version>3.5.16</version>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.kafka</groupId>
-      <artifactId>spring-kafka</artifactId>
-      <version>3.3.16</version>
+      <artifactId>spring-boot-starter-kafka</artifactId>
+      <version>4.2.0</version>
     </dependency>
   </dependencies>
 </project>

@@ -10,13 +10,13 @@
     <relativePath>parent.xml</relativePath>
   </parent>
   <artifactId>axe</artifactId>
-  <version>4.11.0</version>
+  <version>4.14.1</version>
   <packaging>pom</packaging>
   <dependencies>
     <dependency>
       <groupId>com.deque.html.axe-core</groupId>
       <artifactId>selenium</artifactId>
-      <version>4.11.0</version>
+      <version>4.14.1</version>
       <exclusions>
         <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
