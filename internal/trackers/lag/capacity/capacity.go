@@ -20,6 +20,8 @@ import (
 const (
 	// rateMargin is the factor by which one rate must exceed another to count as higher.
 	rateMargin = 1.05
+	// minPace is the share by which the reads and writes of a member must differ before the age can confirm that.
+	minPace = 0.02
 	// Rates that are more than wideFactor apart differ widely.
 	wideFactor = 1.5
 	// In a burst, the writes in the two halves of the window are more than burstFactor apart.
@@ -92,6 +94,10 @@ func (r *ageRange) observe(g *Input) {
 // confirms reports whether the age has been changing as the rates of a member suggest.
 func (r *ageRange) confirms(g *Input, l *load) bool {
 	pace := math.Abs(l.written-l.speed) / max(l.written, l.speed)
+	// Rates that are almost equal would also fit an age that stays the same.
+	if pace < minPace {
+		return false
+	}
 	if pace*g.Now.Sub(r.level.At).Seconds() > 3*r.tolerance.Seconds() {
 		return false
 	}

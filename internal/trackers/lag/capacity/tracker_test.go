@@ -384,6 +384,21 @@ func TestDelayShowsNoCapacity(t *testing.T) {
 	}
 }
 
+func TestSmallExcessNeedsRisingAge(t *testing.T) {
+	f := newCapacityTest(t, times(12, 1000), times(3, 2000))
+	f.run(time.Hour)
+	// The age has risen to 30 minutes, and now stays there.
+	f.speeds = times(3, 1e6)
+	f.delayPolls = int(30 * time.Minute / interval)
+	f.run(time.Hour)
+	f.writes = times(12, 1001)
+	f.expect("delayed on purpose", 20*time.Minute, "none")
+
+	f = newCapacityTest(t, times(12, 100), times(3, 388))
+	f.run(12 * time.Hour)
+	f.expect("3% too slow", 2*time.Hour, "4")
+}
+
 func TestRecoveryIsJudgedByNewMembers(t *testing.T) {
 	f := newCapacityTest(t, times(4, 12), times(1, 8))
 	f.run(time.Hour)
