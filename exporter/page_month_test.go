@@ -20,7 +20,7 @@ import (
 )
 
 var (
-	outageBars = regexp.MustCompile(`<a href="([^"]*)#incidents" aria-label="\w+ ([\d-]+): outage for`)
+	outageBars = regexp.MustCompile(`<a href="([^"]*)#incidents".*class="offscreen">\w+ ([\d-]+): outage for`)
 	// summaryFigures matches the availability, the durations and the alerts in the output of history --summary.
 	summaryFigures = regexp.MustCompile(`[\d.]+%|\d+ (days|h|min) \d+ (h|min|s)|Kafka\w+`)
 )
