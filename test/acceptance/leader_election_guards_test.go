@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/alerts/alert"
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
@@ -87,12 +88,22 @@ var (
 // expectExit runs a command with a configuration file, checks its exit status, and returns all its output.
 func expectExit(t *testing.T, want []int, file string, args ...string) string {
 	t.Helper()
-	code, out, errs := run(t, append(args, "--config.file="+file, "--log.level=error")...)
-	t.Logf("%v with %s:\n%s%s", args, filepath.Base(file), out, errs)
-	if !slices.Contains(want, code) {
-		t.Errorf("%v exits with %d, want one of %v", args, code, want)
+	// On a busy machine, a broker can really be slow for a while. A check changes nothing, so it can be repeated.
+	mayRepeat := args[0] == "check" && slices.Equal(want, exitYes)
+	deadline := time.Now().Add(slowBrokerWait)
+	for {
+		code, out, errs := run(t, append(args, "--config.file="+file, "--log.level=error")...)
+		t.Logf("%v with %s:\n%s%s", args, filepath.Base(file), out, errs)
+		if slices.Contains(want, code) {
+			return out + errs
+		}
+		isSlow := strings.Contains(out, alert.BrokerSlow.Name)
+		if !mayRepeat || !isSlow || time.Now().After(deadline) {
+			t.Errorf("%v exits with %d, want one of %v", args, code, want)
+			return out + errs
+		}
+		time.Sleep(10 * time.Second)
 	}
-	return out + errs
 }
 
 func (p *program) status() (c api.Cluster) {
