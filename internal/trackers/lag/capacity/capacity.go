@@ -74,21 +74,36 @@ type ageRange struct {
 	current time.Duration
 	// level is where the age last arrived after changing by more than the tolerance.
 	level age.Level
-	// roseAt is when the level last rose, or zero if it never has.
-	roseAt    time.Time
-	tolerance time.Duration
+	// formerAge is the age of the level before.
+	formerAge time.Duration
+	// steppedUpAt is when the level last went up, and roseAt when that last was more than the end of a single dip.
+	// They are zero if it never has.
+	steppedUpAt time.Time
+	roseAt      time.Time
+	tolerance   time.Duration
 }
 
 func (r *ageRange) observe(g *Input) {
 	r.current = g.Age
 	r.most = max(r.most, r.current)
 	r.tolerance = age.Tolerance(r.current, g.Resolution())
-	if (r.current - r.level.Age).Abs() > r.tolerance {
-		if !r.level.At.IsZero() && r.current > r.level.Age {
+	if (r.current - r.level.Age).Abs() <= r.tolerance {
+		return
+	}
+	if !r.level.At.IsZero() && r.current > r.level.Age {
+		if !r.endsSingleDip(g) {
 			r.roseAt = g.Now
 		}
-		r.level = age.Level{Age: r.current, At: g.Now}
+		r.steppedUpAt = g.Now
 	}
+	r.formerAge = r.level.Age
+	r.level = age.Level{Age: r.current, At: g.Now}
+}
+
+// endsSingleDip reports whether the age has only returned to its former level, and does not keep going up and down.
+// The age of delayed messages does that when the consumers reach a time in which nothing was written.
+func (r *ageRange) endsSingleDip(g *Input) bool {
+	return r.current-r.formerAge <= r.tolerance && g.Now.Sub(r.steppedUpAt) >= 2*g.WindowLength()
 }
 
 // confirms reports whether the age has been changing as the rates of a member suggest.

@@ -29,6 +29,8 @@ type capacityTest struct {
 	takesTurns bool
 	// commitPolls is after how many polls the members commit.
 	commitPolls int
+	// staggerPolls is by how many polls each member commits earlier than the one before.
+	staggerPolls int
 	// delayPolls is for how many polls the members delay each message, and pastEnds has the log ends of all polls.
 	delayPolls int
 	pastEnds   [][]int64
@@ -74,8 +76,11 @@ func (c *capacityTest) advance() {
 			left -= read
 		}
 	}
-	if int(c.elapsed/interval)%c.commitPolls == 0 {
-		copy(c.commits, c.positions)
+	for p := range c.commits {
+		member := p % len(c.speeds)
+		if (int(c.elapsed/interval)+member*c.staggerPolls)%c.commitPolls == 0 {
+			c.commits[p] = c.positions[p]
+		}
 	}
 }
 
@@ -397,6 +402,15 @@ func TestSmallExcessNeedsRisingAge(t *testing.T) {
 	f = newCapacityTest(t, times(12, 100), times(3, 388))
 	f.run(12 * time.Hour)
 	f.expect("3% too slow", 2*time.Hour, "4")
+}
+
+// The age rises and falls in turns, by much more than it grows meanwhile.
+func TestMembersCommitAtDifferentTimes(t *testing.T) {
+	f := newCapacityTest(t, times(12, 10), times(2, 54))
+	f.commitPolls = 8
+	f.staggerPolls = 2
+	f.run(4 * time.Hour)
+	f.expect("10% too slow", time.Hour, "3")
 }
 
 func TestRecoveryIsJudgedByNewMembers(t *testing.T) {
