@@ -109,7 +109,7 @@ func hasJustJoined(s *cluster.Snapshot, b *cluster.Broker) bool {
 func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.Broker) {
 	r := o.registration
 	isRefusing := b.Probe.LeadsNowhere() && !b.Probe.Hangs()
-	if old := t.previousPoll().Broker(b.ID); isRefusing && o.start == nil && old != nil && old.Probe.Answered() {
+	if isRefusing && o.start == nil && t.wasRunning(r, s, b.ID) {
 		r.refusal = cmp.Or(r.refusal, &refusal{since: s.Finished})
 	}
 	refused := r.refusal
@@ -122,8 +122,11 @@ func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.
 	r.refusal = nil
 	hasLed := r.led.Topic != ""
 	// If the broker has stayed the leader, a proxy or a firewall has refused the connection.
-	isSameTerm := r.followLeader(s, b.ID)
-	if refused == nil || isSameTerm {
+	if r.isSameTerm(s, b.ID) {
+		return
+	}
+	r.chooseTerm(s, b.ID)
+	if refused == nil {
 		return
 	}
 	r.since = s.Finished
@@ -132,6 +135,21 @@ func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.
 		o.start.isUncertain = true
 		o.start.event = brokerEvent(b, "may have restarted")
 	}
+}
+
+// wasRunning reports whether a broker was running until its refusal began. The first poll after a restart of evenkeel
+// has only the saved partition as evidence.
+func (t *Tracker) wasRunning(r *registration, s *cluster.Snapshot, broker int32) bool {
+	if t.previous != nil {
+		old := t.previous.Broker(broker)
+		return old != nil && old.Probe.Answered()
+	}
+	led := r.currentPartition(s)
+	if !t.hasRecentPoll || led == nil {
+		return false
+	}
+	// A new epoch may be from an election while the broker was out of reach. That would have left it in the ISR.
+	return r.isSameTerm(s, broker) || slices.Contains(led.MissingReplicas(), broker)
 }
 
 // hasLeftISR reports whether more replicas of a broker are out of sync than in the previous poll.
@@ -162,18 +180,26 @@ func hasMissedFetch(s *cluster.Snapshot, broker int32, period time.Duration) (ha
 	return hasMissed
 }
 
-// followLeader reports whether a broker still leads its partition in the same epoch. Otherwise, it chooses another one.
-func (r *registration) followLeader(s *cluster.Snapshot, broker int32) (isSameTerm bool) {
+// currentPartition returns the current state of the partition that the broker led, or nil.
+func (r *registration) currentPartition(s *cluster.Snapshot) *cluster.Partition {
 	metadata, _ := s.Metadata.Get()
-	if p := metadata.Topic(r.led.Topic).Partition(r.led.Partition); p != nil && p.Leader == broker && p.LeaderEpoch == r.led.Epoch {
-		return true
-	}
+	return metadata.Topic(r.led.Topic).Partition(r.led.Partition)
+}
+
+// isSameTerm reports whether a broker still leads its partition in the same epoch.
+func (r *registration) isSameTerm(s *cluster.Snapshot, broker int32) bool {
+	p := r.currentPartition(s)
+	return p != nil && p.Leader == broker && p.LeaderEpoch == r.led.Epoch
+}
+
+// chooseTerm chooses a partition that a broker leads, if there is one.
+func (r *registration) chooseTerm(s *cluster.Snapshot, broker int32) {
 	r.led = cluster.PartitionTerm{}
+	metadata, _ := s.Metadata.Get()
 	for t, p := range metadata.Partitions() {
 		if p.Leader == broker {
 			r.led = cluster.PartitionTerm{Topic: t.Name, Partition: p.ID, Epoch: p.LeaderEpoch, Start: s.Finished}
-			break
+			return
 		}
 	}
-	return false
 }
