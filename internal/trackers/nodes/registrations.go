@@ -31,6 +31,8 @@ type refusal struct {
 	since time.Time
 	// hasStopped is true if the broker has stopped replicating meanwhile, which a proxy for clients cannot cause.
 	hasStopped bool
+	// isFromFirstPoll is true if this process had no connection that the broker could have closed.
+	isFromFirstPoll bool
 }
 
 // followRegistration updates the registration of a broker and its views, and sets the start that it shows.
@@ -109,8 +111,8 @@ func hasJustJoined(s *cluster.Snapshot, b *cluster.Broker) bool {
 func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.Broker) {
 	r := o.registration
 	isRefusing := b.Probe.LeadsNowhere() && !b.Probe.Hangs()
-	if isRefusing && o.start == nil && t.wasRunning(r, s, b.ID) {
-		r.refusal = cmp.Or(r.refusal, &refusal{since: s.Finished})
+	if isRefusing && o.start == nil && r.refusal == nil {
+		r.refusal = t.newRefusal(r, s, b.ID)
 	}
 	refused := r.refusal
 	if refused != nil {
@@ -129,6 +131,10 @@ func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.
 	if refused == nil {
 		return
 	}
+	// A firewall that blocks new connections, followed by an election, is no restart.
+	if refused.isFromFirstPoll && !refused.hasStopped {
+		return
+	}
 	r.since = s.Finished
 	o.start = &start{stopped: refused.since, started: s.Finished, event: brokerEvent(b, "restarted")}
 	if !hasLed && !refused.hasStopped {
@@ -137,19 +143,17 @@ func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.
 	}
 }
 
-// wasRunning reports whether a broker was running until its refusal began. The first poll after a restart of evenkeel
+// newRefusal returns nil unless a broker was running until its refusal began. The first poll after a restart of evenkeel
 // has only the saved partition as evidence.
-func (t *Tracker) wasRunning(r *registration, s *cluster.Snapshot, broker int32) bool {
-	if t.previous != nil {
-		old := t.previous.Broker(broker)
-		return old != nil && old.Probe.Answered()
+func (t *Tracker) newRefusal(r *registration, s *cluster.Snapshot, broker int32) *refusal {
+	if old := t.previousPoll().Broker(broker); old != nil && old.Probe.Answered() {
+		return &refusal{since: s.Finished}
 	}
 	led := r.currentPartition(s)
-	if !t.hasRecentPoll || led == nil {
-		return false
+	if t.previous != nil || !t.hasRecentPoll || led == nil {
+		return nil
 	}
-	// A new epoch may be from an election while the broker was out of reach. That would have left it in the ISR.
-	return r.isSameTerm(s, broker) || slices.Contains(led.MissingReplicas(), broker)
+	return &refusal{since: s.Finished, isFromFirstPoll: true, hasStopped: slices.Contains(led.MissingReplicas(), broker)}
 }
 
 // hasLeftISR reports whether more replicas of a broker are out of sync than in the previous poll.
