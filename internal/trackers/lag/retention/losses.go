@@ -214,6 +214,11 @@ func (g *Input) mayHaveWaited(p *commits.Partition) bool { return g.Ages.Of(p).M
 // Kafka Streams deletes what it has consumed, perhaps between the requests for its commits and for the start
 // of the log. So commits are compared with the start that was read before them.
 func (g *Input) countLost(t *commits.Topic, p *commits.Partition, d *deleted) int64 {
+	// A group that returns to a topic skips what was deleted while it was away, so counting begins with the next poll.
+	if t.WasLeftover {
+		*d = deleted{counted: p.Start}
+		return 0
+	}
 	if !d.start.Known() {
 		*d = deleted{start: p.Start, counted: p.Start}
 	}
