@@ -351,6 +351,41 @@ func TestGroupThatIsTooSlowLeavesTheOutage(t *testing.T) {
 	}
 }
 
+func TestGroupThatLeavesAnOutageKeepsItsStart(t *testing.T) {
+	s := newScene(t)
+	s.Configure(Settings{PollInterval: 15 * time.Second})
+	s.groups = []cluster.Group{{Name: "g", Protocol: "consumer", LagTime: cluster.AgeOf(3 * time.Minute)}}
+	outage := s.down(3, alert.Offline)
+	outage.WaitingGroups = []string{"g"}
+	s.polls(4*time.Minute, outage)
+	late := s.problem(cluster.GroupKey("g"), alert.Lagging, "g is lagging")
+	s.polls(4*time.Minute, late)
+	stopped := s.now().Add(-2 * time.Minute)
+	s.groups[0].Verdict.Status = cluster.StatusStopped
+	s.groups[0].CommitsChanged = stopped
+	s.polls(time.Minute, late)
+	clustertest.Equal(t, "incidents", s.count(), 2)
+	clustertest.Equal(t, "start", s.newest().Start, stopped)
+}
+
+func TestIncidentsOfAGroupDoNotOverlap(t *testing.T) {
+	for name, isSameLag := range map[string]bool{"the lag was hidden": true, "the lag began later": false} {
+		s := newScene(t)
+		late := s.lagging(1)
+		s.polls(15*time.Minute, late...)
+		want := s.now()
+		s.polls(10 * time.Minute)
+		if !isSameLag {
+			late = s.lagging(1)
+			want = s.now()
+		}
+		s.at += time.Minute
+		s.polls(time.Minute, late...)
+		clustertest.Equal(t, name+": incidents", s.count(), 2)
+		clustertest.Equal(t, name+": start", s.newest().Start, want)
+	}
+}
+
 func TestLagThatBeginsAsProducersResumeStaysInTheOutage(t *testing.T) {
 	s := newScene(t)
 	s.groups = []cluster.Group{{Name: "g"}}
