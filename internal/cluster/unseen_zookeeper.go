@@ -57,6 +57,14 @@ type FoundZooKeeper struct {
 // Connect returns the confirmed servers in the format of zookeeper.connect.
 func (f FoundZooKeeper) Connect() string { return strings.Join(f.Servers, ",") + f.Chroot }
 
+// minConfigWait is how long a healthy broker may need to return topic configs. The end of a busy poll may cut a wait short.
+const minConfigWait = 3 * time.Second
+
+// MayBeDown reports whether a broker is not answering a request that needs ZooKeeper. The receiver may be nil.
+func (u *UnseenZooKeeper) MayBeDown(now time.Time) bool {
+	return u != nil && u.Configs.IsPending && now.Sub(u.Configs.Since) >= minConfigWait
+}
+
 // doubt returns why the controller may have lost ZooKeeper, or "". The receiver may be nil.
 func (u *UnseenZooKeeper) doubt() string {
 	switch {

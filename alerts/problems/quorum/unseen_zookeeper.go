@@ -2,7 +2,6 @@ package quorum
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/evenkeel/evenkeel/alerts/problems/detect"
 	"github.com/evenkeel/evenkeel/alerts/problems/explain"
@@ -11,17 +10,10 @@ import (
 	"github.com/evenkeel/evenkeel/internal/util/humanize"
 )
 
-// minConfigWait is how long a healthy broker may need to return topic configs.
-const minConfigWait = 3 * time.Second
-
 // checkZooKeeperAccess warns while a broker is not answering a request that needs a ZooKeeper that evenkeel cannot see.
 func checkZooKeeperAccess(d *detect.Detector) {
 	u := d.Snapshot.UnseenZooKeeper
-	if u == nil || !u.Configs.IsPending {
-		return
-	}
-	// The end of a busy poll may have cut the wait short.
-	if d.Snapshot.Finished.Sub(u.Configs.Since) < minConfigWait {
+	if !u.MayBeDown(d.Snapshot.Finished) {
 		return
 	}
 	d.Add(cluster.Problem{
